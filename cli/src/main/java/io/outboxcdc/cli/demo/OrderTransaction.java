@@ -26,6 +26,9 @@ final class OrderTransaction {
 
     static final String ADDRESS_CHANGED = "AddressChanged";
 
+    /** How many {@link #placeOrder} appends. */
+    static final int EVENTS_OF_AN_ORDER = 2;
+
     private final Connection connection;
     private final List<Appended> appended = new ArrayList<>();
 

@@ -33,6 +33,7 @@ final class OrderWriter implements AutoCloseable {
     private final UUID id = UUID.randomUUID();
 
     private long transactions;
+    private boolean hasCommitted;
     private @Nullable Connection open;
     private @Nullable InDoubt inDoubt;
 
@@ -132,14 +133,15 @@ final class OrderWriter implements AutoCloseable {
 
     private void committed(List<OrderTransaction.Appended> events) {
         events.forEach(event -> ledger.committed(event.id(), event.aggregate(), event.version()));
+        hasCommitted = true;
         inDoubt = null;
     }
 
-    private static void fill(OrderTransaction transaction) throws SQLException {
+    private void fill(OrderTransaction transaction) throws SQLException {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         String customer = "C" + (1 + random.nextInt(DemoSchema.CUSTOMERS));
-        // The last event of the budget must be able to fit, so the choice of one event is always there.
-        if (random.nextInt(4) == 0) {
+        // An order comes first, so that the shortest run shows both topics.
+        if (budget.get() >= OrderTransaction.EVENTS_OF_AN_ORDER && (!hasCommitted || random.nextInt(4) == 0)) {
             transaction.placeOrder(customer);
         } else if (random.nextInt(4) == 0 || !transaction.advanceOrder()) {
             transaction.changeAddress(customer);

@@ -1,0 +1,43 @@
+package io.outboxcdc.it.sql;
+
+import io.outboxcdc.cli.demo.CommitClock;
+import io.outboxcdc.cli.demo.DemoSchema;
+import io.outboxcdc.cli.demo.OrderWriters;
+import io.outboxcdc.client.ledger.Ledger;
+import io.outboxcdc.stack.sql.OutboxSql;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: by chance a newcomer who was promised orders sees none. */
+class DemoOrdersIT {
+
+    private static final int RUNS = 20;
+
+    @Test
+    void everyRunWithRoomForAnOrderPlacesOne(@TempDir Path folder) throws Exception {
+        try (TestServer server = TestServer.start(PostgresVersion.PG18, folder.resolve("data"));
+                Connection connection = server.connect()) {
+            OutboxSql.inFolder(TestDatabase.SCRIPTS).applyTo(connection);
+            try (DemoSchema schema = DemoSchema.create(server.address())) {
+                for (int run = 0; run < RUNS; run++) {
+                    int events = 1 + run % 3;
+                    server.run("DELETE FROM outbox");
+                    try (OrderWriters writers =
+                            OrderWriters.start(server.address(), new Ledger(), new CommitClock(), events, 1_000)) {
+                        assertThat(writers.await(Duration.ofMinutes(3))).isTrue();
+                    }
+
+                    assertThat(server.one("SELECT count(*) FROM outbox")).isEqualTo(Integer.toString(events));
+                    assertThat(server.one("SELECT count(*) FROM outbox WHERE event_type = 'OrderPlaced'"))
+                            .isEqualTo(events == 1 ? "0" : "1");
+                }
+            }
+        }
+    }
+}
