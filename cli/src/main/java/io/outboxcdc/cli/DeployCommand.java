@@ -116,7 +116,10 @@ final class DeployCommand implements Callable<Integer> {
         Review review = deployment.review();
         if (review.isWhole()) {
             out.println("connector " + wanted.name() + " at " + connect.url() + " "
-                    + review.existing().map(found -> "is " + found.state()).orElse("is new"));
+                    + review.existing()
+                            .map(found -> "is " + found.state()
+                                    + (found.failedTasks().isEmpty() ? "" : ", and its task has FAILED"))
+                            .orElse("is new"));
         }
         review.changes().forEach(change -> out.println("  " + change));
         if (keepExisting && review.existing().isPresent() && !review.mayBeHalfDeployed()) {

@@ -224,6 +224,9 @@ class DeployCommandIT {
                 + " VALUES (gen_random_uuid(), 'no topic/', '1', '{}')");
 
         assertThat(refusal("strict", strict)).contains("is deployed and has failed", "TOPIC_ILLEGAL");
+        Outboxctl again = run("strict", strict, "--keep-existing");
+        again.awaitExit(SOON);
+        assertThat(again.output()).contains("is RUNNING, and its task has FAILED");
 
         connect().delete("strict");
     }
