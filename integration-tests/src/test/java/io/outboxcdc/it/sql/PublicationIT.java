@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.it.DocumentedBlocks;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,24 @@ class PublicationIT extends EachPostgresVersion {
         assertThat(database.query("SELECT prrelid::regclass FROM pg_publication_rel"))
                 .containsExactly("outbox");
         assertThat(columns()).isEqualTo(version.isAtLeast(15) ? LEAN : "all");
+    }
+
+    @Test
+    void theDocumentedGuardLetsNobodyDropAPublicationThatASlotReads() throws SQLException {
+        database.apply();
+        database.run(DocumentedBlocks.of("docs/how-to/restore-a-publication.md", "sql")
+                .get(0));
+        try {
+            assertThatThrownBy(() -> database.run("DROP PUBLICATION outbox"))
+                    .hasMessageContaining("publication outbox is read by slot outbox");
+            database.run("CREATE PUBLICATION another", "DROP PUBLICATION another", Events.INSERT);
+            database.apply();
+            assertThat(database.insertsInSlot()).isOne();
+
+            database.run("DELETE FROM outbox_slot", "DROP PUBLICATION outbox");
+        } finally {
+            database.run("DROP EVENT TRIGGER outbox_guard_publication");
+        }
     }
 
     @Test
