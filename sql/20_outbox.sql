@@ -185,7 +185,8 @@ ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS owes_events boolean NOT 
     ADD COLUMN IF NOT EXISTS counted_since text,
     ADD COLUMN IF NOT EXISTS transactions bigint,
     ADD COLUMN IF NOT EXISTS unread_lsn pg_lsn,
-    ADD COLUMN IF NOT EXISTS publication_oid oid;
+    ADD COLUMN IF NOT EXISTS publication_oid oid,
+    ADD COLUMN IF NOT EXISTS system_identifier bigint;
 
 -- What operators did to slots by outboxctl slot. A row is written before the deed.
 CREATE TABLE IF NOT EXISTS public.outbox_slot_log (
@@ -242,6 +243,8 @@ COMMENT ON COLUMN public.outbox_slot.unread_lsn IS
     'Where the slot stood when upkeep last looked and it had no reader. Farther, and nothing decoded: it was moved by hand.';
 COMMENT ON COLUMN public.outbox_slot.publication_oid IS
     'The publication when upkeep last looked. Another one: what was written between the two was skipped.';
+COMMENT ON COLUMN public.outbox_slot.system_identifier IS
+    'The server when upkeep last looked. Another one, as after pg_upgrade, gives the same publication another oid.';
 COMMENT ON TABLE public.outbox_slot_log IS 'What was done to slots by outboxctl slot: advanced, dropped, made anew.';
 
 RESET search_path;

@@ -8,10 +8,12 @@
 --   outbox_upkeep          one row of settings; change them by UPDATE, at any time
 --   outbox_retention_mark  state: up to which transaction all slots have confirmed
 --   outbox_look_at_slots   notes which slots have not delivered all that they seem to have confirmed
+--   outbox_keep_events     notes the same of one slot, for the slot monitor, which sees more
 --   outbox_slots_behind    what keeps the slots from having confirmed a position, in words; NULL when nothing does
 --   outbox_delete_old      deletes one batch of old rows from a plain outbox
 --
--- They run with the owner's rights and may be called by members of outbox_owner only.
+-- They run with the owner's rights and may be called by members of outbox_owner only; outbox_keep_events also by
+-- outbox_monitor.
 --
 -- Settings: outbox.partition_by, as in 20_outbox.sql.
 
@@ -77,27 +79,42 @@ CREATE OR REPLACE FUNCTION public.outbox_look_at_slots() RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
     UPDATE public.outbox_slot r
     SET transactions = found.transactions, counted_since = found.counted_since, unread_lsn = found.unread_lsn,
-        publication_oid = found.publication_oid,
-        owes_events = r.owes_events OR found.gone OR coalesce(r.counted_since = found.counted_since
-            AND (found.transactions < r.transactions
-                OR found.transactions = r.transactions AND found.unread_lsn > r.unread_lsn
-                OR r.publication_oid IS NOT NULL AND found.publication_oid IS DISTINCT FROM r.publication_oid), false)
+        publication_oid = found.publication_oid, system_identifier = found.system_identifier,
+        owes_events = r.owes_events OR found.gone OR coalesce(
+            r.counted_since = found.counted_since AND (found.transactions < r.transactions
+                OR found.transactions = r.transactions AND found.unread_lsn > r.unread_lsn)
+            OR coalesce(r.system_identifier = found.system_identifier, r.counted_since = found.counted_since)
+                AND r.publication_oid IS NOT NULL AND found.publication_oid IS DISTINCT FROM r.publication_oid, false)
     FROM (
         SELECT r.slot_name, s.slot_name IS NULL OR s.wal_status IS NOT DISTINCT FROM 'lost' AS gone,
             c.total_txns AS transactions,
             concat(extract(epoch FROM w.stats_reset), ' ', extract(epoch FROM c.stats_reset)) AS counted_since,
             CASE WHEN s.active_pid IS NULL AND current_setting('server_version_num')::int >= 150000
                 THEN s.confirmed_flush_lsn END AS unread_lsn,
-            p.oid AS publication_oid
+            p.oid AS publication_oid, (pg_control_system()).system_identifier
         FROM public.outbox_slot r
         LEFT JOIN pg_replication_slots s ON s.slot_name = r.slot_name
         LEFT JOIN pg_stat_replication_slots c ON c.slot_name = r.slot_name
         LEFT JOIN pg_publication p ON p.pubname = r.publication_name
         CROSS JOIN pg_stat_wal w) AS found
     WHERE found.slot_name = r.slot_name AND (found.gone AND NOT r.owes_events
-        OR (found.counted_since, found.transactions, found.unread_lsn, found.publication_oid)
-            IS DISTINCT FROM (r.counted_since, r.transactions, r.unread_lsn, r.publication_oid))
+        OR (found.counted_since, found.transactions, found.unread_lsn, found.publication_oid, found.system_identifier)
+            IS DISTINCT FROM (r.counted_since, r.transactions, r.unread_lsn, r.publication_oid, r.system_identifier))
 $look$;
+
+-- It can only keep: the note is taken back by whoever sends the events again, and registers the slot at another position.
+-- outboxctl slot advance counts what it gives up and notes that itself, so a move that it has logged is left alone.
+CREATE OR REPLACE FUNCTION public.outbox_keep_events(slot name, registered pg_lsn, moved_to pg_lsn) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $keep$
+BEGIN
+    UPDATE public.outbox_slot r SET owes_events = true
+    WHERE r.slot_name = slot AND r.registered_lsn = registered AND NOT r.owes_events
+      AND NOT EXISTS (
+        SELECT FROM public.outbox_slot_log l
+        WHERE l.slot_name = slot AND l.action = 'advance' AND l.logged_at > r.registered_at AND l.to_lsn = moved_to);
+    RETURN FOUND;
+END
+$keep$;
 
 CREATE OR REPLACE FUNCTION public.outbox_slots_behind(wanted pg_lsn) RETURNS text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
@@ -191,7 +208,8 @@ BEGIN
         UNION ALL
         SELECT format('FUNCTION %s', oid::regprocedure), proowner FROM pg_proc
         WHERE oid IN ('public.outbox_upkeep_begins()'::regprocedure, 'public.outbox_look_at_slots()'::regprocedure,
-            'public.outbox_slots_behind(pg_lsn)'::regprocedure, 'public.outbox_delete_old()'::regprocedure)
+            'public.outbox_slots_behind(pg_lsn)'::regprocedure, 'public.outbox_delete_old()'::regprocedure,
+            'public.outbox_keep_events(name, pg_lsn, pg_lsn)'::regprocedure)
     LOOP
         IF found.owner <> 'outbox_owner'::regrole THEN
             EXECUTE format('ALTER %s OWNER TO outbox_owner', found.object);
@@ -201,7 +219,8 @@ END
 $ownership$;
 
 REVOKE ALL ON FUNCTION public.outbox_upkeep_begins(), public.outbox_look_at_slots(), public.outbox_slots_behind(pg_lsn),
-    public.outbox_delete_old() FROM PUBLIC;
+    public.outbox_delete_old(), public.outbox_keep_events(name, pg_lsn, pg_lsn) FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO outbox_monitor;
 GRANT SELECT ON public.outbox_upkeep TO outbox_monitor;
 
 RESET search_path;

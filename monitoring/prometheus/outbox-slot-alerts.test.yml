@@ -1197,6 +1197,31 @@ tests:
       - eval_time: 10m
         alertname: OutboxRelayVeryLate
         exp_alerts: []
+  - name: OutboxEventsOwed fires
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_owes_events{database="shop", slot="outbox"}'
+        values: '1x120'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: OutboxEventsOwed
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              database: shop
+              slot: outbox
+            exp_annotations:
+              summary: "Events may be missing and were not sent again (database shop, slot outbox)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxeventsowed
+  - name: OutboxEventsOwed does not fire on the look-alike, events that are being sent again
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_owes_events{database="shop", slot="outbox"}'
+        values: '0 0 0 0 1 1 1 0 0 0'
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: OutboxEventsOwed
+        exp_alerts: []
   - name: OutboxUpkeepFailing fires
     interval: 1m
     input_series:

@@ -347,6 +347,15 @@ groups:
         annotations:
           summary: Events have waited for the polling relay for five minutes (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrelayverylate
+      - alert: OutboxEventsOwed
+        expr: '(outbox_slot_owes_events == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxEventsOwed", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        for: 300s
+        keep_firing_for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: Events may be missing and were not sent again (database {{ $labels.database }}, slot {{ $labels.slot }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxeventsowed
       - alert: OutboxUpkeepFailing
         expr: '(outbox_slot_upkeep_failing == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxUpkeepFailing", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
         for: 300s

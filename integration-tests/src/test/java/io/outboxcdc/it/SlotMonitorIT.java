@@ -77,8 +77,12 @@ class SlotMonitorIT {
     void beginHealthy() {
         watched.awaitHealthy(SOON);
         // Dead letters of the test with a poison row are news for ten minutes.
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(firing(watched.monitor())).isSubsetOf("OutboxDeadLetters"));
+        await().atMost(SOON).untilAsserted(() -> {
+            // Nobody sends again what a former test has given up.
+            watched.execute("UPDATE outbox_slot SET owes_events = false");
+            assertThat(firing(watched.monitor())).isSubsetOf("OutboxDeadLetters");
+        });
+        watched.execute("UPDATE outbox_slot SET owes_events = false");
         watched.forgetTold();
     }
 
@@ -487,6 +491,7 @@ class SlotMonitorIT {
             watched.execute("SELECT pg_replication_slot_advance('outbox', pg_current_wal_lsn())");
             isSeenAtOnce(() -> true, "OFFSET_GAP", "will never be delivered");
             awaitTold("firing OutboxOffsetGap");
+            await().atMost(SOON).until(() -> watched.one("SELECT owes_events FROM outbox_slot"), "t"::equals);
 
             String far = watched.one("SELECT (pg_current_wal_lsn() - '0/0' + 1000000000)::bigint::text");
             watched.connect().setOffsets(OutboxPipeline.CONNECTOR, """

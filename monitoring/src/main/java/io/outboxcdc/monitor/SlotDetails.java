@@ -75,6 +75,13 @@ final class SlotDetails {
         if (rule.metrics().contains(Metric.SKIPPED_BYTES) && slot.finding().state() != SlotState.OFFSET_AHEAD) {
             slot.observation().mismatch().skipped().map(Skipped::describe).ifPresent(sentences::add);
         }
+        if (rule.metrics().contains(Metric.OWES_EVENTS)) {
+            sentences.add(
+                    "The slot may have passed events over, and upkeep removes nothing until that is settled. Run outboxctl verify,"
+                            + " and send again what it names, by outboxctl slot recreate --send-again-since."
+                            + " If none is missing: UPDATE outbox_slot SET owes_events = false WHERE slot_name = '"
+                            + slot.expected().slot() + "'.");
+        }
         Optional<ServerFacts> server = snapshot.lastKnown(slot.expected());
         if (rule.metrics().contains(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO)) {
             server.map(facts -> facts.outboxes().get(slot.expected().slot()))

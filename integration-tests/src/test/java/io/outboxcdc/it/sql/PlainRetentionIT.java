@@ -183,6 +183,17 @@ class PlainRetentionIT extends EachPostgresVersion {
                 .hasToString("kept outbox: no rows deleted: slot outbox owes events that were not sent again");
     }
 
+    /** A crash resets the counts by which upkeep knows a slot. */
+    @Test
+    void aPublicationThatWasMadeAnewIsKnownWithoutTheServersCounts() throws Exception {
+        upkeep.round();
+        database.run("DROP PUBLICATION outbox", OLD, "SELECT pg_stat_reset_shared('wal')");
+        database.apply();
+        upkeep.round();
+
+        assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
+    }
+
     @Test
     void rowsThatSomebodyHoldsAreNotWaitedFor() throws Exception {
         database.run(OLD, OLD);

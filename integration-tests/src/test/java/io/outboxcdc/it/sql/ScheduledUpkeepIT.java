@@ -6,6 +6,9 @@ import io.outboxcdc.monitor.config.ConfigurationReader;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -143,6 +146,62 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
             await().atMost(SOON).until(() -> metric(monitor, "samples_total") > 1);
             assertThat(ahead(monitor)).isInfinite();
         }
+    }
+
+    /** Upkeep has never looked before, so that it cannot know by itself. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            SELECT pg_drop_replication_slot('outbox')   | OutboxSlotMissing       | SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')
+            ALTER PUBLICATION outbox DROP TABLE outbox  | OutboxPublicationBroken | ALTER PUBLICATION outbox ADD TABLE outbox
+            ALTER PUBLICATION outbox SET (publish = '') | OutboxPublicationBroken | ALTER PUBLICATION outbox SET (publish = 'insert')
+            """)
+    void eventsThatTheMonitorHasSeenPassedOverAreKeptAndToldOfUntilThatIsSettled(
+            String fault, String alert, String repair) throws Exception {
+        String old = upkeep.pastPartition(30);
+        try (SlotMonitor monitor = start("alert.OutboxEventsOwed.for=0s")) {
+            await().atMost(SOON).until(() -> metric(monitor, "database_up\\{database=\"test\"}") == 1);
+            assertThat(detail(monitor)).doesNotContain("OutboxEventsOwed");
+
+            database.run(fault, Upkeep.insertFrom(30));
+            await().atMost(SOON).until(() -> detail(monitor).contains(alert));
+            database.run(repair);
+
+            await().atMost(SOON).until(() -> detail(monitor).contains("OutboxEventsOwed"));
+        }
+        removeWhatMayGo();
+        assertThat(upkeep.exists(old)).isTrue();
+
+        database.run("UPDATE outbox_slot SET owes_events = false");
+        removeWhatMayGo();
+        assertThat(upkeep.exists(old)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"action.keep=off", "database.test.slot.outbox.publication=misspelt"})
+    void aMonitorThatMayNotOrLooksAtTheWrongNameNotesNothing(String setting) throws Exception {
+        database.run("ALTER PUBLICATION outbox DROP TABLE outbox");
+        try (SlotMonitor monitor = start(setting)) {
+            await().atMost(SOON).until(() -> detail(monitor).contains("OutboxPublicationBroken"));
+        }
+
+        assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("f");
+    }
+
+    @Test
+    void aNoteOfAFormerRegistrationOrOfAMoveThatOutboxctlHasCountedIsLeftOut() throws SQLException {
+        String note = "SELECT outbox_keep_events(slot_name, registered_lsn - %d, '%s') FROM outbox_slot";
+        database.run(
+                "INSERT INTO outbox_slot_log (action, slot_name, to_lsn, lost) VALUES ('advance', 'outbox', 'F/1', 'no event')");
+
+        assertThat(database.queryAs("outbox_monitor", note.formatted(1, "F/2"))).containsExactly("f");
+        assertThat(database.queryAs("outbox_monitor", note.formatted(0, "F/1"))).containsExactly("f");
+        assertThat(database.queryAs("outbox_monitor", note.formatted(0, "F/2"))).containsExactly("t");
+    }
+
+    private void removeWhatMayGo() throws Exception {
+        upkeep.round();
+        upkeep.confirmAll();
+        upkeep.round();
     }
 
     private void dropPartitionsFromDayOn(int day) throws SQLException {

@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.act;
 
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.core.ConnectorFacts;
+import io.outboxcdc.monitor.core.Debt;
 import io.outboxcdc.monitor.core.ExpectedSlot;
 import io.outboxcdc.monitor.core.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.monitor.core.Ladder;
@@ -57,6 +58,7 @@ public final class Actions {
     private final Map<String, Instant> heartbeats = new HashMap<>();
     private final Map<Outcome, Long> counts = new HashMap<>();
     private final Map<String, Long> restarts = new HashMap<>();
+    private final DebtNotes debts = new DebtNotes();
 
     @FunctionalInterface
     private interface Deed {
@@ -67,7 +69,7 @@ public final class Actions {
     public Actions(Configuration.Actions settings, Sources sources) {
         this.settings = settings;
         this.sources = sources;
-        for (String action : List.of("restart", "heartbeat", "stop")) {
+        for (String action : List.of("restart", "heartbeat", "stop", "keep")) {
             counts.put(new Outcome(action, "done"), 0L);
             counts.put(new Outcome(action, "failed"), 0L);
         }
@@ -100,6 +102,9 @@ public final class Actions {
                 stop(slot, connector.get(), facts.get());
             }
             heartbeat(snapshot.time(), slot);
+            if (settings.keep()) {
+                debts.due(snapshot.time(), slot.observation()).ifPresent(debt -> keep(slot, debt));
+            }
         }
     }
 
@@ -262,16 +267,38 @@ public final class Actions {
                 () -> sources.emitHeartbeat(status.expected().database()));
     }
 
+    private void keep(SlotStatus status, Debt debt) {
+        ExpectedSlot slot = status.expected();
+        String what = "note in database " + slot.database() + " that slot " + slot.slot()
+                + " owes events, so that upkeep keeps them";
+        try {
+            if (sources.keepEvents(slot, debt)) {
+                done("keep", what);
+            }
+            debts.written(status.observation());
+        } catch (SQLException e) {
+            failed("keep", what + " (it needs sql/25_upkeep.sql, and the rights of outbox_monitor)", e);
+        }
+    }
+
     private boolean perform(String action, String what, Deed deed) {
         try {
             deed.perform();
-            counts.merge(new Outcome(action, "done"), 1L, Long::sum);
-            LOG.warn("Done: {}.", what);
+            done(action, what);
             return true;
         } catch (IOException | SQLException e) {
-            counts.merge(new Outcome(action, "failed"), 1L, Long::sum);
-            LOG.warn("Failed: {}: {}", what, e.getMessage());
+            failed(action, what, e);
             return false;
         }
+    }
+
+    private void done(String action, String what) {
+        counts.merge(new Outcome(action, "done"), 1L, Long::sum);
+        LOG.warn("Done: {}.", what);
+    }
+
+    private void failed(String action, String what, Exception cause) {
+        counts.merge(new Outcome(action, "failed"), 1L, Long::sum);
+        LOG.warn("Failed: {}: {}", what, cause.getMessage());
     }
 }

@@ -164,6 +164,7 @@ public enum AlertRule {
             above(Metric.RELAY_OLDEST_EVENT_SECONDS, 300),
             Hold.MINUTE,
             "Events have waited for the polling relay for five minutes"),
+    EVENTS_OWED(WARNING, is(Metric.OWES_EVENTS, 1), Hold.MINUTES_5, "Events may be missing and were not sent again"),
     UPKEEP_FAILING(WARNING, is(Metric.UPKEEP_FAILING, 1), Hold.MINUTES_5, "The upkeep of the outbox fails"),
     ARCHIVER_FAILING(
             WARNING,

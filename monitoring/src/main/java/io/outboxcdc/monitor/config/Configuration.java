@@ -45,7 +45,7 @@ public record Configuration(
             Set<String> disabled) {}
 
     /** What the monitor may do by itself. */
-    public record Actions(boolean restart, boolean heartbeat, long heartbeatBytes, boolean stop) {}
+    public record Actions(boolean restart, boolean heartbeat, long heartbeatBytes, boolean stop, boolean keep) {}
 
     /**
      * A database whose upkeep the monitor runs.

@@ -97,7 +97,8 @@ public final class ConfigurationReader {
                         entries.isOn(Option.ACTION_RESTART),
                         entries.isOn(Option.ACTION_HEARTBEAT),
                         entries.size(Option.ACTION_HEARTBEAT_BYTES),
-                        entries.isOn(Option.ACTION_STOP)),
+                        entries.isOn(Option.ACTION_STOP),
+                        entries.isOn(Option.ACTION_KEEP)),
                 databases.stream().flatMap(name -> upkeep(name).stream()).toList(),
                 secrets());
     }

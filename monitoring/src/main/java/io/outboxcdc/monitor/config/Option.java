@@ -134,7 +134,12 @@ enum Option {
             "action.stop",
             Kind.SWITCH,
             "off",
-            "Stop the connector when its slot is missing or lost, so that it cannot make a new one in silence.");
+            "Stop the connector when its slot is missing or lost, so that it cannot make a new one in silence."),
+    ACTION_KEEP(
+            "action.keep",
+            Kind.SWITCH,
+            "on",
+            "Note in `outbox_slot` that a slot has passed events over, so that upkeep keeps them until they are sent again.");
 
     /** What a value has to look like. */
     enum Kind {

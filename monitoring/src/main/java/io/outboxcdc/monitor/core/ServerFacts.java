@@ -52,8 +52,9 @@ public record ServerFacts(
      *
      * @param position where the slot stood
      * @param at by the server's clock
+     * @param owesEvents whether events have to be sent again; upkeep removes none until then
      */
-    public record Registration(Lsn position, Instant at) {}
+    public record Registration(Lsn position, Instant at, boolean owesEvents) {}
 
     /**
      * Settings that decide what happens to slots.

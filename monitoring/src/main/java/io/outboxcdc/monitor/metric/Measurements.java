@@ -112,6 +112,13 @@ public final class Measurements {
                 Metric.SKIPPED_BYTES,
                 labels,
                 sample.mismatch().skipped().map(Skipped::bytes).orElse(0L));
+        add(
+                Metric.OWES_EVENTS,
+                labels,
+                flag(server.map(known ->
+                                known.registered().get(status.expected().slot()))
+                        .filter(ServerFacts.Registration::owesEvents)
+                        .isPresent()));
         add(Metric.SERVER_CHANGED, labels, flag(sample.serverChange().isPresent()));
         add(
                 Metric.PUBLICATION_INTACT,

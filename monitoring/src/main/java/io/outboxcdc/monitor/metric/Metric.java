@@ -28,6 +28,7 @@ public enum Metric {
     SKIPPED_BYTES(
             Of.SLOT,
             "WAL of a new primary that is not delivered, since the reader had got farther on the former one; for an hour"),
+    OWES_EVENTS(Of.SLOT, "1 while outbox_slot says that events have to be sent again; upkeep removes none then"),
     SERVER_CHANGED(Of.SLOT, "1 when this is another server than the one that was expected"),
     PUBLICATION_INTACT(Of.SLOT, "0 when rows of the outbox do not reach the slot's reader"),
     CATALOG_XMIN_AGE_TRANSACTIONS(

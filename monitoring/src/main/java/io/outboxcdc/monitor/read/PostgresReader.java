@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.read;
 
+import io.outboxcdc.monitor.core.Debt;
 import io.outboxcdc.monitor.core.ExpectedSlot;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.OutboxFacts;
@@ -10,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -90,6 +92,33 @@ public final class PostgresReader implements AutoCloseable {
     public void emitHeartbeat() throws SQLException {
         try (Statement statement = connection.open().createStatement()) {
             statement.execute(ServerSql.HEARTBEAT);
+        }
+    }
+
+    /**
+     * Notes in {@code outbox_slot} that a slot owes events.
+     *
+     * @return false when there was nothing to note: it was known, is settled, or {@code outboxctl} has moved the slot
+     * @throws SQLException when that cannot be
+     */
+    public boolean keepEvents(String slot, Debt debt) throws SQLException {
+        Connection open = connection.open();
+        open.setAutoCommit(false);
+        try (Statement begin = open.createStatement();
+                PreparedStatement note = open.prepareStatement(ServerSql.KEEP_EVENTS)) {
+            begin.execute(ServerSql.BEGIN_TO_WRITE);
+            note.setString(1, slot);
+            note.setString(2, debt.registered().toString());
+            note.setString(3, debt.movedTo().map(Lsn::toString).orElse(null));
+            try (ResultSet row = note.executeQuery()) {
+                boolean noted = row.next() && row.getBoolean(1);
+                open.commit();
+                open.setAutoCommit(true);
+                return noted;
+            }
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
         }
     }
 

@@ -50,6 +50,8 @@ final class ServerReading {
     }
 
     ServerFacts read(Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay) throws SQLException {
+        // First, so that a fault is never taken for one of the registration that has mended it meanwhile.
+        Map<String, Registration> registered = mayReadRegistry() ? registered() : Map.of();
         // The slots before the heads: a slot that is read first can only be behind them.
         List<SlotRows.Row> rows = slots();
         Wal wal = wal();
@@ -79,8 +81,15 @@ final class ServerReading {
                     List.of(),
                     publications,
                     outboxes,
-                    row.getBoolean("registry") ? registered() : Map.of(),
+                    registered,
                     relay);
+        }
+    }
+
+    private boolean mayReadRegistry() throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(ServerSql.MAY_READ_REGISTRY);
+                ResultSet row = query.executeQuery()) {
+            return row.next() && row.getBoolean(1);
         }
     }
 
@@ -93,7 +102,8 @@ final class ServerReading {
                         row.getString(1),
                         new Registration(
                                 Lsn.parse(row.getString(2)),
-                                row.getObject(3, OffsetDateTime.class).toInstant()));
+                                row.getObject(3, OffsetDateTime.class).toInstant(),
+                                row.getBoolean(4)));
             }
         }
         return slots;

@@ -40,11 +40,20 @@ final class ServerSql {
                 current_setting('max_replication_slots')::int AS max_slots,
                 (SELECT count(*) FROM pg_replication_slots) AS used_slots,
                 current_setting('max_wal_senders')::int AS max_wal_senders,
-                (SELECT count(*) FROM pg_stat_replication) AS used_wal_senders,
-                coalesce((""" + mayRead("outbox_slot") + "), false) AS registry FROM (" + HEADS + ") h";
+                (SELECT count(*) FROM pg_stat_replication) AS used_wal_senders
+            FROM (""" + HEADS + ") h";
 
-    static final String REGISTERED =
-            "SELECT slot_name::text, registered_lsn::text, registered_at FROM public.outbox_slot";
+    static final String MAY_READ_REGISTRY = mayRead("outbox_slot");
+
+    /** By way of JSON, since the table of older scripts lacks the last column. */
+    static final String REGISTERED = """
+            SELECT slot_name::text, registered_lsn::text, registered_at, (to_jsonb(r) ->> 'owes_events')::boolean
+            FROM public.outbox_slot r""";
+
+    /** A commit must not wait for a standby, which may be the very fault. */
+    static final String BEGIN_TO_WRITE = "SET TRANSACTION READ WRITE; SET LOCAL synchronous_commit = local";
+
+    static final String KEEP_EVENTS = "SELECT public.outbox_keep_events(?::name, ?::pg_lsn, ?::pg_lsn)";
 
     /**
      * Where and when a timeline began; no row when that is not known any more. The file that says it exactly needs more than

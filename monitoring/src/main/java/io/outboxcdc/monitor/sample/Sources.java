@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.sample;
 
 import io.outboxcdc.monitor.core.ConnectorFacts;
+import io.outboxcdc.monitor.core.Debt;
 import io.outboxcdc.monitor.core.ExpectedSlot;
 import io.outboxcdc.monitor.core.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.monitor.core.GroupLag;
@@ -164,6 +165,12 @@ public final class Sources implements AutoCloseable {
     /** Writes a heartbeat into a database's WAL. */
     public void emitHeartbeat(String database) throws SQLException {
         Objects.requireNonNull(databases.get(database), database).emitHeartbeat();
+    }
+
+    /** Notes in its database that a slot owes events; false when there was nothing to note. */
+    public boolean keepEvents(ExpectedSlot slot, Debt debt) throws SQLException {
+        return Objects.requireNonNull(databases.get(slot.database()), slot.database())
+                .keepEvents(slot.slot(), debt);
     }
 
     @Override

@@ -73,7 +73,7 @@ class ActionsTest {
                 List.of(),
                 List.of(new ConnectTarget(
                         "main", url, Optional.empty(), Optional.empty(), Set.of("outbox"), Map.of(), List.of())));
-        actions = new Actions(new Configuration.Actions(true, false, 0, false), sources);
+        actions = new Actions(new Configuration.Actions(true, false, 0, false, false), sources);
     }
 
     @AfterEach
@@ -94,7 +94,7 @@ class ActionsTest {
     @Test
     void aMonitorThatWasStartedAnewKnowsThatItHasDoneSo() {
         standStill(NOW, Duration.ofMinutes(1), false);
-        Actions next = new Actions(new Configuration.Actions(true, false, 0, false), sources);
+        Actions next = new Actions(new Configuration.Actions(true, false, 0, false, false), sources);
         next.restore(actions.save());
         actions = next;
 
@@ -220,7 +220,7 @@ class ActionsTest {
         see(NOW, SlotState.LOST, healthy().build());
         assertThat(stops).hasValue(0);
 
-        actions = new Actions(new Configuration.Actions(false, false, 0, true), sources);
+        actions = new Actions(new Configuration.Actions(false, false, 0, true, false), sources);
         see(NOW, SlotState.LOST, healthy().build());
         assertThat(stops).hasValue(1);
     }
@@ -228,7 +228,7 @@ class ActionsTest {
     /** What would break: the monitor's own address leads elsewhere, and the connector on the right server is stopped. */
     @Test
     void aConnectorIsNotStoppedForASlotThatIsMissingOnAnotherServer() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, true), sources);
+        actions = new Actions(new Configuration.Actions(false, false, 0, true, false), sources);
 
         see(NOW, SlotState.MISSING, healthy().serverChange("another one").build());
 
@@ -238,7 +238,7 @@ class ActionsTest {
     /** What would break: after a move to another server the healthy connector is stopped for the slot that was left behind. */
     @Test
     void aConnectorThatReadsAnotherServerByNowIsNotStoppedForTheSlotItHasLeft() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, true), sources);
+        actions = new Actions(new Configuration.Actions(false, false, 0, true, false), sources);
         see(
                 NOW,
                 SlotState.OK,
@@ -257,7 +257,7 @@ class ActionsTest {
 
     @Test
     void nothingIsStartedAgainWhereThatIsSwitchedOff() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, false), sources);
+        actions = new Actions(new Configuration.Actions(false, false, 0, false, false), sources);
 
         see(NOW, healthy().taskFailure("reset").build());
         see(NOW.plus(AN_HOUR), healthy().taskFailure("reset").build());

@@ -378,7 +378,13 @@ public final class SampleBuilder {
 
     /** The same, and when. */
     public SampleBuilder registered(long bytesAgo, Instant at) {
-        registered = Optional.of(new ServerFacts.Registration(new Lsn(head - bytesAgo), at));
+        registered = Optional.of(new ServerFacts.Registration(new Lsn(head - bytesAgo), at, false));
+        return this;
+    }
+
+    /** The registration says that events have to be sent again. */
+    public SampleBuilder owesEvents() {
+        registered = registered.map(known -> new ServerFacts.Registration(known.position(), known.at(), true));
         return this;
     }
 

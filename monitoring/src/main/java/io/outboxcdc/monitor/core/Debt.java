@@ -1,0 +1,62 @@
+package io.outboxcdc.monitor.core;
+
+import io.outboxcdc.monitor.core.ServerFacts.Registration;
+
+import java.util.Optional;
+
+/**
+ * Events that a slot will seem to have confirmed although they were not delivered, while {@code outbox_slot} does not say so. What
+ * shows it passes when the connector goes on; upkeep would then remove their last copies. Immutable.
+ *
+ * @param registered where the slot was registered; whoever has sent the events again registers it at another position
+ * @param movedTo where the slot stands, when all that is wrong is that somebody has moved it
+ */
+public record Debt(Lsn registered, Optional<Lsn> movedTo) {
+
+    /** What a sample shows; empty also on a standby, and for a slot that upkeep does not go by. */
+    public static Optional<Debt> of(Observation sample) {
+        return registration(sample)
+                .filter(registration ->
+                        !registration.owesEvents() && sample.otherSlot().isEmpty())
+                .map(Registration::position)
+                .flatMap(registered -> since(registered, sample));
+    }
+
+    /** Whether {@code outbox_slot} says that the sample's slot owes events, whoever has noted it. */
+    public static boolean isNoted(Observation sample) {
+        return registration(sample).filter(Registration::owesEvents).isPresent();
+    }
+
+    private static Optional<Registration> registration(Observation sample) {
+        return sample.server()
+                .value()
+                .filter(server -> !server.inRecovery())
+                .map(server -> server.registered().get(sample.expected().slot()));
+    }
+
+    private static Optional<Debt> since(Lsn registered, Observation sample) {
+        Mismatch mismatch = sample.mismatch();
+        boolean skips = mismatch.skipped().isPresent() && !Mismatch.isStopped(sample);
+        boolean gone = sample.slot().map(SlotFacts::isLost).orElse(true);
+        boolean publishedAnew = sample.memory()
+                .publicationMadeAnew()
+                .filter(position -> position.isAfter(registered))
+                .isPresent();
+        if (gone || skips || publishedAnew || isUnpublished(sample)) {
+            return Optional.of(new Debt(registered, Optional.empty()));
+        }
+        // A gap is told until the connector stores an offset again, also when the events were sent again before.
+        return mismatch.gap()
+                .filter(gap -> gap.slot().isAfter(registered))
+                .map(gap -> new Debt(registered, gap.madeAnew() ? Optional.empty() : Optional.of(gap.slot())));
+    }
+
+    /** A table or a publication that was never seen is more likely a wrong name in the monitor's configuration. */
+    private static boolean isUnpublished(Observation sample) {
+        return sample.publication()
+                .filter(facts ->
+                        facts.tableExists() && sample.memory().publication().isPresent())
+                .flatMap(PublicationFacts::problem)
+                .isPresent();
+    }
+}

@@ -1,0 +1,47 @@
+package io.outboxcdc.monitor.act;
+
+import io.outboxcdc.monitor.core.Observation;
+import org.junit.jupiter.api.Test;
+
+import java.time.Instant;
+
+import static io.outboxcdc.monitor.core.SampleBuilder.healthy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: the database refuses one note, the connector goes on, and the gap is forgotten. */
+class DebtNotesTest {
+
+    private final Observation gap =
+            healthy().registered(6_000_000).offsetAgainstHead(-3_000_000).build();
+    private final Observation over = healthy().registered(6_000_000).build();
+    private final Instant begin = gap.now();
+    private final DebtNotes notes = new DebtNotes();
+
+    @Test
+    void aNoteThatFailedIsDueAgainThoughTheGapIsOverAndAtLastAfterPauses() {
+        assertThat(notes.due(begin, gap)).isPresent();
+        for (int again = 1; again < 10; again++) {
+            assertThat(notes.due(begin, over)).isPresent();
+        }
+
+        assertThat(notes.due(begin.plusSeconds(5), over)).isEmpty();
+        assertThat(notes.due(begin.plusSeconds(30), over)).isPresent();
+    }
+
+    @Test
+    void aDebtThatSomebodyElseHasNotedAndSettledIsForgotten() {
+        notes.due(begin, gap);
+        notes.due(begin, healthy().registered(6_000_000).owesEvents().build());
+
+        assertThat(notes.due(begin.plusSeconds(30), over)).isEmpty();
+    }
+
+    @Test
+    void aNoteThatWasWrittenIsForgottenAndHoldsUpNoLaterOne() {
+        notes.due(begin, gap);
+        notes.written(gap);
+
+        assertThat(notes.due(begin.plusSeconds(5), over)).isEmpty();
+        assertThat(notes.due(begin.plusSeconds(10), gap)).isPresent();
+    }
+}
