@@ -246,11 +246,11 @@
       </properties>
     </profile>
     <profile>
-      <!-- The long fault matrix: an hour and a half of processes killed, frozen and cut off. -->
+      <!-- The long fault matrix: hours of processes killed, frozen and cut off. -->
       <id>faults</id>
       <properties>
         <skipITs>false</skipITs>
-        <it.groups>faults</it.groups>
+        <it.groups>faults &amp; !alone</it.groups>
         <it.excluded.groups/>
         <it.forks>2</it.forks>
         <!-- So that the longest class is not the last one, and alone. -->
@@ -280,6 +280,26 @@
                       <outputDirectory>${project.build.directory}/debezium-earlier</outputDirectory>
                     </artifactItem>
                   </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Trials of a rate or of a time to recover: beside another pipeline they would measure that one. -->
+                <id>alone</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>alone</groups>
+                  <forkCount>1</forkCount>
+                  <reportNameSuffix>alone</reportNameSuffix>
+                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-alone.xml</summaryFile>
                 </configuration>
               </execution>
             </executions>

@@ -11,6 +11,7 @@ import io.outboxcdc.stack.ConnectorStart;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.DeliverySign;
 import io.outboxcdc.stack.GivenDatabaseConsent;
+import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
@@ -58,6 +59,11 @@ final class FaultStack implements AutoCloseable {
 
     static FaultStack start(Profile profile, StackSize size) {
         return start(profile, TestHome.options().withSize(size), GivenDatabaseConsent.NONE);
+    }
+
+    /** For millions of events: with the compiler that a worker has in production, at the price of slower starts. */
+    static FaultStack startForThroughput(Profile profile) {
+        return start(profile, TestHome.options().withJvms(JvmProfile.THROUGHPUT), GivenDatabaseConsent.NONE);
     }
 
     /** On a server of the test, which gets the outbox. */

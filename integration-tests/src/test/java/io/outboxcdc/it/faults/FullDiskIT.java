@@ -11,8 +11,9 @@ import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,10 +57,11 @@ class FullDiskIT {
     }
 
     /** The monitor does all that it may meanwhile. */
-    @Test
-    void withTheLimitThatTheMonitorAdvisesTheDatabaseStaysUpAndTheEventsAreSentAgain() throws Exception {
+    @ParameterizedTest
+    @EnumSource(Profile.class)
+    void withTheLimitThatTheMonitorAdvisesTheDatabaseStaysUpAndTheEventsAreSentAgain(Profile profile) throws Exception {
         try (TestServer server = start();
-                FaultStack stack = FaultStack.startOn(server.address(), Profile.AT_LEAST_ONCE);
+                FaultStack stack = FaultStack.startOn(server.address(), profile);
                 SlotMonitor monitor = watch(stack);
                 Trial trial = stack.trial("disk full of WAL, with a limit")) {
             server.run(LimitAdvice.of(monitor).toArray(String[]::new));
@@ -83,12 +85,13 @@ class FullDiskIT {
     }
 
     /** Needs the right to mount: a folder is never full. */
-    @Test
-    void withoutALimitTheDatabaseStopsAndGoesOnWhenThereIsRoom() throws Exception {
+    @ParameterizedTest
+    @EnumSource(Profile.class)
+    void withoutALimitTheDatabaseStopsAndGoesOnWhenThereIsRoom(Profile profile) throws Exception {
         assumeThat(volume.isMounted()).isTrue();
         try (TestServer server = start();
                 ServiceAddress address = ServiceAddress.leadingTo(server.port());
-                FaultStack stack = FaultStack.startOn(address.postgres(), Profile.EXACTLY_ONCE);
+                FaultStack stack = FaultStack.startOn(address.postgres(), profile);
                 Trial trial = stack.trial("disk full of WAL, without a limit")) {
             stack.broker().kill();
             await().atMost(LONG_ENOUGH).until(() -> isRefused(server));

@@ -40,6 +40,9 @@ public final class Load implements AutoCloseable {
     private static final int MOST_EVENTS = 4;
     private static final List<String> TYPES = List.of("order", "customer", "invoice");
 
+    /** Committed, on average: some transactions are rolled back, and the others hold an event and a half. */
+    static final double EVENTS_PER_TRANSACTION = 1.5 * (ROLLBACK_ONE_IN - 1) / ROLLBACK_ONE_IN;
+
     private final PostgresAddress database;
     private final Ledger ledger;
     private final FlowWatch flow;

@@ -1,47 +1,64 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.client.ledger.Aggregate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-/** Nobody reads the slot for minutes while events are written; the worker's heap stays as small as it always is. */
+/**
+ * Nobody reads the slot until as many events wait as thirty minutes bring; the worker has a heap of 768 MB. A slot
+ * does not know how long its WAL took to be written, so one more writer makes up the number as fast as it can.
+ */
 @Tag("faults")
+@Tag("alone")
 class LongOutageIT {
 
-    private static final Duration OUTAGE = Duration.ofMinutes(3);
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
-    private static final double TRANSACTIONS_PER_SECOND = 730;
+    private static final Duration OUTAGE = Duration.ofMinutes(30);
+    private static final int EVENTS_PER_SECOND = 1000;
+    private static final int AGGREGATES = 1000;
+    private static final int EVENTS_OF_A_TRANSACTION = 50;
 
     @ParameterizedTest
     @EnumSource(Profile.class)
-    void aBacklogIsCaughtUpWhileEventsAreWritten(Profile profile) throws Exception {
-        try (FaultStack stack = FaultStack.start(profile);
-                Trial trial = stack.trial("no worker for 180 s", TRANSACTIONS_PER_SECOND)) {
+    void theBacklogOfThirtyMinutesIsCaughtUpWhileEventsAreWritten(Profile profile) throws Exception {
+        try (FaultStack stack = FaultStack.startForThroughput(profile);
+                Trial trial = stack.trial(
+                        "no worker until the events of 30 minutes wait",
+                        EVENTS_PER_SECOND / Load.EVENTS_PER_TRANSACTION)) {
             trial.hurt(() -> {
                 stack.worker().kill();
-                Thread.sleep(OUTAGE.toMillis());
+                writeUntilSoManyWait(stack, trial, OUTAGE.toSeconds() * EVENTS_PER_SECOND);
             });
             long backlog = trial.outstanding();
-            double writtenPerSecond = (double) backlog / OUTAGE.toSeconds();
 
-            stack.worker().start();
-            await().atMost(PATIENCE).until(() -> trial.outstanding() < backlog);
             long begin = System.nanoTime();
-            await().atMost(PATIENCE).until(() -> trial.outstanding() < writtenPerSecond);
+            stack.worker().start();
+            trial.awaitOutstandingBelow(EVENTS_PER_SECOND);
             double seconds = (System.nanoTime() - begin) / 1e9;
 
-            double timesAsFast = 1 + backlog / (seconds * writtenPerSecond);
-
+            double timesAsFast = backlog / (seconds * EVENTS_PER_SECOND);
             System.out.printf(
-                    "%s: %d events waited, written at %.0f/s; delivered in %.1f s, at %.1f times that rate%n",
-                    profile.label(), backlog, writtenPerSecond, seconds, timesAsFast);
+                    "%s: %d events waited; caught up in %.1f s, at %.1f times the rate of %d/s%n",
+                    profile.label(), backlog, seconds, timesAsFast, EVENTS_PER_SECOND);
             assertThat(timesAsFast).isGreaterThan(3);
             assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
+        }
+    }
+
+    private static void writeUntilSoManyWait(FaultStack stack, Trial trial, long events) throws SQLException {
+        try (Connection connection = stack.stack().postgres().connect()) {
+            for (int n = 0; trial.outstanding() < events; n++) {
+                Aggregate aggregate = new Aggregate("order", "b" + n % AGGREGATES);
+                trial.committed(
+                        aggregate,
+                        FaultStack.insert(connection, aggregate.type(), aggregate.id(), EVENTS_OF_A_TRANSACTION));
+            }
         }
     }
 }

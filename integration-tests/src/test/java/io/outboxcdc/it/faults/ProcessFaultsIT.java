@@ -1,5 +1,6 @@
 package io.outboxcdc.it.faults;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +11,7 @@ class ProcessFaultsIT extends PipelineTrials {
     private static final int ROUNDS = 20;
 
     @Test
+    @Tag("alone")
     void aWorkerKilledTwentyTimesUnderLoad() throws Exception {
         Outcome outcome = stack.repeat("worker SIGKILL", ROUNDS, () -> FaultStack.killAndStart(stack.worker()));
 

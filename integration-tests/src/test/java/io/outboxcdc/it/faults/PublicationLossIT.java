@@ -26,7 +26,7 @@ class PublicationLossIT {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource({"PG17, AT_LEAST_ONCE", "PG18, EXACTLY_ONCE"})
+    @CsvSource({"PG17, EXACTLY_ONCE", "PG17, AT_LEAST_ONCE", "PG18, EXACTLY_ONCE", "PG18, AT_LEAST_ONCE"})
     void whatWasWrittenWithoutAPublicationIsThereOnceSentAgain(PostgresVersion version, Profile profile)
             throws Exception {
         try (TestServer server = TestServer.start(version, folder.resolve("server"));

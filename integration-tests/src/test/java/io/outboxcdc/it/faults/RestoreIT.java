@@ -5,8 +5,9 @@ import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,11 +31,12 @@ class RestoreIT {
     private Path folder;
 
     /** What Kafka has of after the backup, the database does not know; the rest is there, and all that is new. */
-    @Test
-    void whatIsWrittenAfterARestoreArrivesThoughTheConnectorWasAhead() throws Exception {
+    @ParameterizedTest
+    @EnumSource(Profile.class)
+    void whatIsWrittenAfterARestoreArrivesThoughTheConnectorWasAhead(Profile profile) throws Exception {
         try (TestServer old = TestServer.start(VERSION, folder.resolve("old"));
                 ServiceAddress address = ServiceAddress.leadingTo(old.port());
-                FaultStack stack = FaultStack.startOn(address.postgres(), Profile.EXACTLY_ONCE)) {
+                FaultStack stack = FaultStack.startOn(address.postgres(), profile)) {
             String since;
             try (Trial before = stack.trial("a backup under load")) {
                 since = SlotRecovery.now(stack);
@@ -59,11 +61,12 @@ class RestoreIT {
     }
 
     /** The backup holds events that the connector had not read when the server went. */
-    @Test
-    void whatWasNotDeliveredBeforeTheBackupArrivesAfterTheRestore() throws Exception {
+    @ParameterizedTest
+    @EnumSource(Profile.class)
+    void whatWasNotDeliveredBeforeTheBackupArrivesAfterTheRestore(Profile profile) throws Exception {
         try (TestServer old = TestServer.start(VERSION, folder.resolve("old"));
                 ServiceAddress address = ServiceAddress.leadingTo(old.port());
-                FaultStack stack = FaultStack.startOn(address.postgres(), Profile.AT_LEAST_ONCE);
+                FaultStack stack = FaultStack.startOn(address.postgres(), profile);
                 Trial trial = stack.trialWithoutLoad("restore from backup, connector behind")) {
             String since = SlotRecovery.now(stack);
             FaultStack.write(address.postgres(), trial, 20);

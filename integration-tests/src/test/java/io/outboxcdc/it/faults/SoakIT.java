@@ -15,11 +15,11 @@ import static org.assertj.core.api.Assertions.assertThat;
  * was printed.
  */
 @Tag("faults")
+@Tag("alone")
 class SoakIT {
 
     private static final Duration LENGTH = Duration.ofMinutes(Long.getLong("outbox.faults.minutes", 30));
-    /** Of which a twelfth is rolled back, and the others hold an event and a half on average. */
-    private static final double TRANSACTIONS_PER_SECOND = 730;
+    private static final double TRANSACTIONS_PER_SECOND = 1000 / Load.EVENTS_PER_TRANSACTION;
 
     private static final int SECONDS_FROZEN = 10;
     private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(20);

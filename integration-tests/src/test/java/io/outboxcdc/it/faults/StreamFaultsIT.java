@@ -26,6 +26,11 @@ class StreamFaultsIT extends PipelineTrials {
     private static final Aggregate QUICK = new Aggregate("quick", "b");
     private static final Aggregate BULK = new Aggregate("bulk", "c");
 
+    @Override
+    FaultStack start() {
+        return FaultStack.startForThroughput(profile);
+    }
+
     /** A transaction that began before others committed, with a position confirmed in between, and a restart. */
     @Test
     void anOpenTransactionIsWholeAfterARestartBetweenItsRows() throws Exception {
@@ -146,10 +151,7 @@ class StreamFaultsIT extends PipelineTrials {
 
     /** Fails when everything has arrived before: the fault would then meet nothing. */
     private static void awaitOutstandingBelow(Trial trial, long rows) {
-        Awaitility.await()
-                .pollInterval(Duration.ofMillis(5))
-                .atMost(Duration.ofMinutes(3))
-                .until(() -> trial.outstanding() < rows);
+        trial.awaitOutstandingBelow(rows);
         assertThat(trial.outstanding()).isPositive();
     }
 

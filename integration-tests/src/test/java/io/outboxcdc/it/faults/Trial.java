@@ -34,6 +34,10 @@ final class Trial implements AutoCloseable {
     private static final Duration LONG = Duration.ofSeconds(10);
     /** A task says FAILED until the worker has come to start it, and each further request would stop it again. */
     private static final Duration BETWEEN_RESTARTS = Duration.ofSeconds(10);
+    /** Each look is two requests, which take their time from the worker that is measured. */
+    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
+
+    private static final Duration POLL = Duration.ofMillis(20);
 
     private final LocalStack stack;
     private final String name;
@@ -49,7 +53,7 @@ final class Trial implements AutoCloseable {
     private int faults;
     private long sequence;
     private int taskRestarts;
-    private long lastRestart = begin - BETWEEN_RESTARTS.toNanos();
+    private long nextLook = begin;
 
     private Trial(LocalStack stack, String name, Profile profile, double transactionsPerSecond) throws SQLException {
         this.stack = stack;
@@ -126,10 +130,28 @@ final class Trial implements AutoCloseable {
             keepLogs();
         }
         // Each fault meets a pipeline that has come to its pace again.
-        Awaitility.await(name + ": the backlog is delivered").atMost(PATIENCE).until(() -> {
-            restartAFailedTask();
-            return ledger.outstanding() < transactionsPerSecond;
-        });
+        awaitOutstandingBelow((long) transactionsPerSecond);
+    }
+
+    /**
+     * Waits for as long as the backlog shrinks: how fast it does is the machine's matter.
+     *
+     * @throws ConditionTimeoutException when it has not become smaller for {@link #PATIENCE}
+     */
+    void awaitOutstandingBelow(long events) {
+        long least = Long.MAX_VALUE;
+        while (least >= events) {
+            long before = least;
+            least = Awaitility.await(name + ": the backlog shrinks")
+                    .pollInterval(POLL)
+                    .atMost(PATIENCE)
+                    .until(
+                            () -> {
+                                restartAFailedTask();
+                                return ledger.outstanding();
+                            },
+                            left -> left < before);
+        }
     }
 
     private void keepLogs() throws IOException {
@@ -163,13 +185,7 @@ final class Trial implements AutoCloseable {
 
     private void awaitAll() {
         try {
-            for (long left = ledger.outstanding(); left > 0; left = ledger.outstanding()) {
-                long before = left;
-                Awaitility.await().atMost(PATIENCE).until(() -> {
-                    restartAFailedTask();
-                    return ledger.outstanding() < before;
-                });
-            }
+            awaitOutstandingBelow(1);
         } catch (ConditionTimeoutException e) {
             System.out.println(
                     name + ": " + ledger.outstanding() + " events are missing, and none came for " + PATIENCE);
@@ -198,9 +214,10 @@ final class Trial implements AutoCloseable {
 
     /** What a watch would do, counted. Connect itself leaves a failed task as it is. */
     private void restartAFailedTask() {
-        if (System.nanoTime() - lastRestart < BETWEEN_RESTARTS.toNanos()) {
+        if (System.nanoTime() - nextLook < 0) {
             return;
         }
+        nextLook = System.nanoTime() + BETWEEN_LOOKS.toNanos();
         Optional<ConnectRest> connect = stack.workers().stream()
                 .filter(worker -> worker.process().isAlive())
                 .map(StackWorker::rest)
@@ -209,7 +226,7 @@ final class Trial implements AutoCloseable {
         Optional<ConnectorStatus> status = connect.flatMap(rest -> rest.status(OutboxPipeline.CONNECTOR));
         if (status.isPresent() && status.get().hasFailed()) {
             System.out.println(name + ": " + status.get().tasks());
-            lastRestart = System.nanoTime();
+            nextLook = System.nanoTime() + BETWEEN_RESTARTS.toNanos();
             try {
                 connect.get().restart(OutboxPipeline.CONNECTOR);
                 taskRestarts++;
