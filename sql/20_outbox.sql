@@ -186,7 +186,9 @@ ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS owes_events boolean NOT 
     ADD COLUMN IF NOT EXISTS transactions bigint,
     ADD COLUMN IF NOT EXISTS unread_lsn pg_lsn,
     ADD COLUMN IF NOT EXISTS publication_oid oid,
-    ADD COLUMN IF NOT EXISTS system_identifier bigint;
+    ADD COLUMN IF NOT EXISTS system_identifier bigint,
+    ADD COLUMN IF NOT EXISTS outbox_oid oid,
+    ADD COLUMN IF NOT EXISTS membership_oid oid;
 
 -- What operators did to slots by outboxctl slot. A row is written before the deed.
 CREATE TABLE IF NOT EXISTS public.outbox_slot_log (
@@ -245,6 +247,8 @@ COMMENT ON COLUMN public.outbox_slot.publication_oid IS
     'The publication when upkeep last looked. Another one: what was written between the two was skipped.';
 COMMENT ON COLUMN public.outbox_slot.system_identifier IS
     'The server when upkeep last looked. Another one, as after pg_upgrade, gives the same publication another oid.';
+COMMENT ON COLUMN public.outbox_slot.membership_oid IS
+    'The row of table outbox_oid in pg_publication_rel when upkeep last looked. Another one: it was taken out in between.';
 COMMENT ON TABLE public.outbox_slot_log IS 'What was done to slots by outboxctl slot: advanced, dropped, made anew.';
 
 RESET search_path;

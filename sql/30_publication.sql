@@ -101,6 +101,9 @@ BEGIN
     END IF;
     IF current_list <> column_list
             OR NOT EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = existing.oid) THEN
+        -- Other columns make another membership, with no event in between: upkeep must not take that for a gap.
+        UPDATE public.outbox_slot SET membership_oid = NULL
+        WHERE membership_oid IN (SELECT oid FROM pg_publication_rel WHERE prpubid = existing.oid);
         EXECUTE format('ALTER PUBLICATION %I SET TABLE %s %s', publication, outbox_table, column_list);
     END IF;
 END

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.client.upkeep.UpkeepStep;
+import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -181,6 +182,20 @@ class PlainRetentionIT extends EachPostgresVersion {
         assertThat(upkeep.round())
                 .singleElement()
                 .hasToString("kept outbox: no rows deleted: slot outbox owes events that were not sent again");
+    }
+
+    @Test
+    void anOutboxThatWasOutOfItsPublicationBetweenTwoRoundsIsToldFromOneWithOtherColumns() throws Exception {
+        upkeep.round();
+        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on"));
+        upkeep.round();
+        assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("f");
+
+        database.run("ALTER PUBLICATION outbox DROP TABLE outbox", OLD, "ALTER PUBLICATION outbox ADD TABLE outbox");
+        database.apply();
+        upkeep.round();
+
+        assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
     }
 
     /** A crash resets the counts by which upkeep knows a slot. */
