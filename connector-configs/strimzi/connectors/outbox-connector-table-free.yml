@@ -39,7 +39,7 @@ spec:
     poll.interval.ms: 5
     max.batch.size: 8192
     max.queue.size: 32768
-    max.queue.size.in.bytes: 67108864
+    max.queue.size.in.bytes: 4194304
     driver.socketTimeout: 30
     errors.max.retries: -1
     retriable.restart.connector.wait.ms: 2000

@@ -35,6 +35,7 @@ class LongOutageIT {
                 stack.worker().kill();
                 writeUntilSoManyWait(stack, trial, OUTAGE.toSeconds() * EVENTS_PER_SECOND);
             });
+            long writtenBefore = trial.written();
             long backlog = trial.outstanding();
 
             long begin = System.nanoTime();
@@ -42,10 +43,12 @@ class LongOutageIT {
             trial.awaitOutstandingBelow(EVENTS_PER_SECOND);
             double seconds = (System.nanoTime() - begin) / 1e9;
 
-            double timesAsFast = backlog / (seconds * EVENTS_PER_SECOND);
+            long left = trial.outstanding();
+            long written = trial.written() - writtenBefore;
+            double timesAsFast = (double) (backlog + written - left) / written;
             System.out.printf(
-                    "%s: %d events waited; caught up in %.1f s, at %.1f times the rate of %d/s%n",
-                    profile.label(), backlog, seconds, timesAsFast, EVENTS_PER_SECOND);
+                    "%s: %d events waited; caught up in %.1f s, at %.1f times the %.0f/s that were written meanwhile%n",
+                    profile.label(), backlog, seconds, timesAsFast, written / seconds);
             assertThat(timesAsFast).isGreaterThan(3);
             assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
         }

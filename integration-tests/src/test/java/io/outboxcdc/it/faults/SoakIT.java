@@ -54,7 +54,7 @@ class SoakIT {
     @ParameterizedTest
     @EnumSource(Profile.class)
     void nothingIsLostWhateverHappens(Profile profile) throws Exception {
-        try (FaultStack stack = FaultStack.start(profile);
+        try (FaultStack stack = FaultStack.startForThroughput(profile);
                 Wire wire = Wire.to(stack.stack().postgres())) {
             stack.deployBehind(wire);
             assertThat(soak(stack, wire)).matches(Outcome::keepsThePromiseButForOverlaps);
@@ -70,7 +70,7 @@ class SoakIT {
                 Mishap mishap = Mishap.values()[random.nextInt(Mishap.values().length)];
                 System.out.println(mishap);
                 long begin = System.nanoTime();
-                trial.fault(() -> mishap.befall(stack, wire));
+                trial.hurtAndAwaitFlow(() -> mishap.befall(stack, wire));
                 pauseUntil(begin + BETWEEN_FAULTS.toNanos());
             }
             return trial.finish();

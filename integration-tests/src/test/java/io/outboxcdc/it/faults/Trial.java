@@ -106,6 +106,11 @@ final class Trial implements AutoCloseable {
         return seed;
     }
 
+    /** How many events the writers have committed so far; it judges them all, so it is not for polling. */
+    long written() {
+        return ledger.verdict().committed();
+    }
+
     /** How much of what is committed has not arrived so far. */
     long outstanding() {
         return ledger.outstanding();
@@ -117,8 +122,14 @@ final class Trial implements AutoCloseable {
         fault.happen();
     }
 
-    /** Hurts the pipeline and waits until events flow that were committed afterwards. */
+    /** Hurts the pipeline and waits until it has come to its pace again. */
     void fault(Fault fault) throws Exception {
+        hurtAndAwaitFlow(fault);
+        awaitOutstandingBelow((long) transactionsPerSecond);
+    }
+
+    /** Hurts the pipeline and waits until events flow that were committed afterwards; a backlog may be left. */
+    void hurtAndAwaitFlow(Fault fault) throws Exception {
         faults++;
         flow.faultBegins();
         fault.happen();
@@ -129,8 +140,6 @@ final class Trial implements AutoCloseable {
         if (recovery.compareTo(LONG) > 0) {
             keepLogs();
         }
-        // Each fault meets a pipeline that has come to its pace again.
-        awaitOutstandingBelow((long) transactionsPerSecond);
     }
 
     /**
