@@ -74,34 +74,49 @@ $begins$;
 -- hand, looks as if it had confirmed what it has not delivered. A new one has a count of its own; of what a slot is moved past
 -- nothing is counted. After a crash the server counts anew for all, which its time tells. PostgreSQL 14 tells its counts
 -- late: what was just read looks moved. And what was written while there was no publication, or before there was another one
--- of its name, or while the outbox was taken out of it, is skipped.
+-- of its name, or while it did not publish the inserts of the outbox under that table's name, is skipped.
 CREATE OR REPLACE FUNCTION public.outbox_look_at_slots() RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
     UPDATE public.outbox_slot r
     SET transactions = found.transactions, counted_since = found.counted_since, unread_lsn = found.unread_lsn,
         publication_oid = found.publication_oid, system_identifier = found.system_identifier,
         outbox_oid = found.outbox_oid, membership_oid = found.membership_oid,
-        owes_events = r.owes_events OR found.gone OR coalesce(
-            r.counted_since = found.counted_since AND (found.transactions < r.transactions
-                OR found.transactions = r.transactions AND found.unread_lsn > r.unread_lsn)
-            OR coalesce(r.system_identifier = found.system_identifier, r.counted_since = found.counted_since)
-                AND r.publication_oid IS NOT NULL AND (found.publication_oid IS DISTINCT FROM r.publication_oid
-                    OR found.outbox_oid = r.outbox_oid AND coalesce(found.membership_oid, 0) <> r.membership_oid), false)
+        owes_events = CASE
+            WHEN r.owes_events OR found.skips THEN true
+            -- The slot was made anew, or moved.
+            WHEN r.counted_since = found.counted_since AND found.transactions < r.transactions THEN true
+            WHEN r.counted_since = found.counted_since AND found.transactions = r.transactions
+                AND found.unread_lsn > r.unread_lsn THEN true
+            -- Oids say nothing at the first look, nor those of another server.
+            WHEN r.publication_oid IS NULL THEN false
+            WHEN NOT coalesce(r.system_identifier = found.system_identifier, r.counted_since = found.counted_since, false)
+                THEN false
+            -- The publication was made anew, or the outbox was out of it.
+            WHEN found.publication_oid <> r.publication_oid THEN true
+            WHEN found.outbox_oid = r.outbox_oid AND coalesce(found.membership_oid, 0) <> r.membership_oid THEN true
+            ELSE false END
     FROM (
-        SELECT r.slot_name, s.slot_name IS NULL OR s.wal_status IS NOT DISTINCT FROM 'lost' AS gone,
+        SELECT r.slot_name,
+            CASE WHEN s.slot_name IS NULL OR s.wal_status = 'lost' OR p.pubinsert IS NOT TRUE THEN true
+                WHEN t.relkind = 'p' AND NOT p.pubviaroot THEN true
+                WHEN m.oid IS NOT NULL THEN false
+                -- Last, since the view may lock tables; it knows publications of all tables, and of a schema.
+                ELSE NOT EXISTS (SELECT FROM pg_publication_tables v
+                    WHERE (v.pubname, v.schemaname, v.tablename) = (p.pubname, 'public', 'outbox')) END AS skips,
             c.total_txns AS transactions,
             concat(extract(epoch FROM w.stats_reset), ' ', extract(epoch FROM c.stats_reset)) AS counted_since,
             CASE WHEN s.active_pid IS NULL AND current_setting('server_version_num')::int >= 150000
                 THEN s.confirmed_flush_lsn END AS unread_lsn,
             p.oid AS publication_oid, (pg_control_system()).system_identifier,
-            to_regclass('public.outbox')::oid AS outbox_oid, m.oid AS membership_oid
+            t.oid AS outbox_oid, m.oid AS membership_oid
         FROM public.outbox_slot r
         LEFT JOIN pg_replication_slots s ON s.slot_name = r.slot_name
         LEFT JOIN pg_stat_replication_slots c ON c.slot_name = r.slot_name
         LEFT JOIN pg_publication p ON p.pubname = r.publication_name
-        LEFT JOIN pg_publication_rel m ON m.prpubid = p.oid AND m.prrelid = to_regclass('public.outbox')
+        LEFT JOIN pg_class t ON t.oid = to_regclass('public.outbox')
+        LEFT JOIN pg_publication_rel m ON m.prpubid = p.oid AND m.prrelid = t.oid
         CROSS JOIN pg_stat_wal w) AS found
-    WHERE found.slot_name = r.slot_name AND (found.gone AND NOT r.owes_events
+    WHERE found.slot_name = r.slot_name AND (found.skips AND NOT r.owes_events
         OR (found.counted_since, found.transactions, found.unread_lsn, found.publication_oid, found.system_identifier)
             IS DISTINCT FROM (r.counted_since, r.transactions, r.unread_lsn, r.publication_oid, r.system_identifier)
         OR (found.outbox_oid, found.membership_oid) IS DISTINCT FROM (r.outbox_oid, r.membership_oid))

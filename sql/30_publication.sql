@@ -25,6 +25,7 @@ DECLARE
     column_list text := '';
     current_list text := '';
     strangers text;
+    membership oid;
 BEGIN
     IF lower(created_at_setting) NOT IN ('on', 'off') THEN
         RAISE EXCEPTION 'setting outbox.publish_created_at is "%"', created_at_setting
@@ -99,12 +100,12 @@ BEGIN
         HAVING count(*) > 0;
         current_list := coalesce(current_list, '');
     END IF;
-    IF current_list <> column_list
-            OR NOT EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = existing.oid) THEN
-        -- Other columns make another membership, with no event in between: upkeep must not take that for a gap.
-        UPDATE public.outbox_slot SET membership_oid = NULL
-        WHERE membership_oid IN (SELECT oid FROM pg_publication_rel WHERE prpubid = existing.oid);
+    SELECT oid INTO membership FROM pg_publication_rel WHERE prpubid = existing.oid;
+    IF current_list <> column_list OR membership IS NULL THEN
         EXECUTE format('ALTER PUBLICATION %I SET TABLE %s %s', publication, outbox_table, column_list);
+        -- Other columns make another membership, with no event in between: upkeep must not take that for a gap.
+        UPDATE public.outbox_slot SET membership_oid = (SELECT oid FROM pg_publication_rel WHERE prpubid = existing.oid)
+        WHERE membership_oid = membership;
     END IF;
 END
 $publication$;

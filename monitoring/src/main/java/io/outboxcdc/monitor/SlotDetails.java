@@ -60,7 +60,7 @@ final class SlotDetails {
         return switch (rule) {
             case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, OFFSET_AHEAD, PUBLICATION_BROKEN ->
                 "Events may be missing, also some from before this alert began: run outboxctl verify without a time, and send again what it"
-                        + " names.\n";
+                        + " counts as lost. What was sent again counts as duplicated, unless you add --at-least-once.\n";
             default -> "";
         };
     }
@@ -78,7 +78,8 @@ final class SlotDetails {
         if (rule.metrics().contains(Metric.OWES_EVENTS)) {
             sentences.add(
                     "The slot may have passed events over, and upkeep removes nothing until that is settled. Run outboxctl verify,"
-                            + " and send again what it names, by outboxctl slot recreate --send-again-since."
+                            + " and send again what it counts as lost, by outboxctl slot recreate "
+                            + slot.expected().slot() + " --send-again-since TIME."
                             + " If none is missing: UPDATE outbox_slot SET owes_events = false WHERE slot_name = '"
                             + slot.expected().slot() + "'.");
         }

@@ -58,7 +58,7 @@ public final class Report implements FindingSink {
         out.println(
                 switch (result.verdict(atLeastOnce)) {
                     case CLEAN -> "Clean: every row compared is in Kafka as it should be.";
-                    case NOT_CLEAN -> "Not clean.";
+                    case NOT_CLEAN -> "Not clean. What to do: docs/how-to/verify-a-running-pipeline.md#read-the-result";
                     case UNDECIDED ->
                         "Undecided: no fault was found, and of some rows nothing can be said, or there is none.";
                 });
