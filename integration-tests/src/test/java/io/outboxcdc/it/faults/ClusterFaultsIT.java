@@ -10,6 +10,8 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -50,10 +52,11 @@ class ClusterFaultsIT extends PipelineTrials {
         try (Trial trial = stack.trial("worker SIGSTOP until another has its task, then SIGCONT")) {
             for (int round = 0; round < LATE_AWAKENINGS; round++) {
                 StackProcess sleeper = stack.workerOfTheTask().process();
-                trial.fault(sleeper::freeze);
-                assertThat(stack.workerOfTheTask().process()).isNotSameAs(sleeper);
+                long joins = freezeUntilAnotherDelivers(trial, sleeper);
                 trial.fault(() -> {
-                    sleeper.thaw();
+                    // Its successor delivers before it is back in the group. WokenWorkerIT takes it away in that
+                    // moment.
+                    await().atMost(SOON).until(() -> joins(sleeper) > joins);
                     // With exactly once Kafka has to refuse that offset, and nothing may need mending.
                     if (profile == Profile.AT_LEAST_ONCE) {
                         stack.mendAnOffsetThatWentBack();
@@ -108,6 +111,23 @@ class ClusterFaultsIT extends PipelineTrials {
 
             assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
         }
+    }
+
+    /** Returns how often it had joined its group when it woke up. */
+    private long freezeUntilAnotherDelivers(Trial trial, StackProcess sleeper) throws Exception {
+        try {
+            trial.fault(sleeper::freeze);
+            assertThat(stack.workerOfTheTask().process()).isNotSameAs(sleeper);
+            return joins(sleeper);
+        } finally {
+            sleeper.thaw();
+        }
+    }
+
+    private static long joins(StackProcess worker) throws IOException {
+        return Files.readAllLines(worker.log()).stream()
+                .filter(line -> line.contains("Joined group at generation"))
+                .count();
     }
 
     /** Events have to flow again before it is back. */

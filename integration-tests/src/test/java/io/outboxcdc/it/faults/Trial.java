@@ -134,7 +134,12 @@ final class Trial implements AutoCloseable {
         flow.faultBegins();
         fault.happen();
         flow.faultIsOver();
-        awaitFlow();
+        try {
+            awaitFlow();
+        } catch (ConditionTimeoutException e) {
+            keepLogs();
+            throw e;
+        }
         Duration recovery = flow.recovery().orElseThrow();
         recoveries.add(recovery);
         if (recovery.compareTo(LONG) > 0) {

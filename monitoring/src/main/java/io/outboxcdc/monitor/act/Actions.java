@@ -59,6 +59,7 @@ public final class Actions {
     private final Map<Outcome, Long> counts = new HashMap<>();
     private final Map<String, Long> restarts = new HashMap<>();
     private final DebtNotes debts = new DebtNotes();
+    private final SilentTasks silentTasks = new SilentTasks();
 
     @FunctionalInterface
     private interface Deed {
@@ -123,8 +124,14 @@ public final class Actions {
                 .orElse(known);
         boolean failed = facts.state().equals("FAILED") || !facts.failedTasks().isEmpty();
         Instant standstill = slot.observation().memory().progressed();
-        boolean stuck =
-                !failed && isStuckInEmergency(slot, facts) && !plan.standstill().equals(Optional.of(standstill));
+        boolean dead = silentTasks.seemsDead(now, slot, facts)
+                && databaseAnswers(slot)
+                && !plan.readsElsewhere(facts.database());
+        boolean urgent = Ladder.EMERGENCY.isReached(slot.measures().forecast());
+        boolean stuck = !failed
+                && (dead || urgent)
+                && isStuck(slot, facts)
+                && !plan.standstill().equals(Optional.of(standstill));
         plan = failed || stuck ? plan.failed(now) : facts.saysRunning() ? plan.healthy(now) : plan;
         Optional<Lsn> stored = slot.observation().storedOffset().flatMap(StoredOffset::farthest);
         if (stored.isPresent() && isOfOtherWal(slot)) {
@@ -149,7 +156,7 @@ public final class Actions {
                 boolean done = perform(
                         "restart",
                         "start connector " + connector + " again, try " + plan.tries()
-                                + ", since it says RUNNING and does not read, and time is short",
+                                + ", since it says RUNNING and does not read" + (urgent ? ", and time is short" : ""),
                         () -> sources.restart(connector.cluster(), connector.name()));
                 // Where one start did not help, the next would only undo what the reader has got done since.
                 plan = done ? plan.restartedFor(standstill) : plan;
@@ -167,13 +174,12 @@ public final class Actions {
     }
 
     /**
-     * Whether the last means has come: without one, a reader that stands still is left to find its way. While Kafka does not
+     * Whether a new reader may get on where this one, which says RUNNING, stands still. While Kafka does not
      * answer, a task that waits for it goes on by itself, and a new one would fail. While the server decodes, it would have to
      * begin anew for a new reader, and might never come to the end.
      */
-    private static boolean isStuckInEmergency(SlotStatus slot, ConnectorFacts facts) {
-        return Ladder.EMERGENCY.isReached(slot.measures().forecast())
-                && STUCK.contains(slot.finding().state())
+    private static boolean isStuck(SlotStatus slot, ConnectorFacts facts) {
+        return STUCK.contains(slot.finding().state())
                 && !slot.observation().beingDecoded()
                 && slot.observation().otherSlot().isEmpty()
                 && facts.saysRunning()

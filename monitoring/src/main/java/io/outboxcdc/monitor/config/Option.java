@@ -122,8 +122,8 @@ enum Option {
             "action.restart",
             Kind.SWITCH,
             "on",
-            "Start FAILED tasks again, with growing pauses; and one that stands still, when the slot or the disk has less than"
-                    + " 45 minutes."),
+            "Start FAILED tasks again, with growing pauses; one that says RUNNING and has left its slot for a minute; and one"
+                    + " that stands still, when the slot or the disk has less than 45 minutes."),
     ACTION_HEARTBEAT(
             "action.heartbeat",
             Kind.SWITCH,

@@ -43,10 +43,12 @@ class ActionsTest {
 
     private static final Duration AN_HOUR = Duration.ofHours(1);
     private static final Forecast SHORT_OF_TIME = new Forecast(OptionalDouble.of(60), OptionalDouble.empty());
+    private static final Forecast NO_END_IN_SIGHT = new Forecast(OptionalDouble.empty(), OptionalDouble.empty());
 
     private final AtomicInteger restarts = new AtomicInteger();
     private final AtomicInteger stops = new AtomicInteger();
     private final AtomicInteger answer = new AtomicInteger(202);
+    private Forecast forecast = SHORT_OF_TIME;
     private HttpServer connect;
     private Sources sources;
     private Actions actions;
@@ -89,6 +91,38 @@ class ActionsTest {
 
         standStill(NOW.plus(AN_HOUR), AN_HOUR, false);
         assertThat(restarts).hasValue(2);
+    }
+
+    @Test
+    void aTaskThatSaysRunningAndHasLeftItsSlotIsStartedOnceAfterAMinute() {
+        forecast = NO_END_IN_SIGHT;
+
+        withoutReader(0, 60, healthy());
+        assertThat(restarts).hasValue(0);
+
+        withoutReader(60, 3600, healthy());
+        assertThat(restarts).hasValue(1);
+    }
+
+    @Test
+    void timeInWhichATaskCouldNotReadIsNotHeldAgainstIt() {
+        forecast = NO_END_IN_SIGHT;
+
+        withoutReader(0, 50, healthy());
+        withoutReader(50, 600, healthy().offsetUnreadable());
+        withoutReader(600, 1200, healthy().serverChange("another one"));
+        withoutReader(1200, 1250, healthy());
+
+        assertThat(restarts).hasValue(0);
+    }
+
+    @Test
+    void aReaderThatIsConnectedIsLeftAloneWhileThereIsTime() {
+        forecast = NO_END_IN_SIGHT;
+
+        standStill(NOW, AN_HOUR, false);
+
+        assertThat(restarts).hasValue(0);
     }
 
     @Test
@@ -266,6 +300,12 @@ class ActionsTest {
         assertThat(restarts).hasValue(0);
     }
 
+    private void withoutReader(int fromSecond, int toSecond, SampleBuilder sample) {
+        for (int second = fromSecond; second < toSecond; second += 5) {
+            see(NOW.plusSeconds(second), SlotState.INACTIVE, sample.build());
+        }
+    }
+
     /** Samples of a reader that has confirmed nothing since {@code begin}. */
     private void standStill(Instant begin, Duration duration, boolean beingDecoded) {
         for (Duration passed = Duration.ZERO; passed.compareTo(duration) < 0; passed = passed.plusSeconds(5)) {
@@ -284,16 +324,7 @@ class ActionsTest {
                 time,
                 observation,
                 new Measures(
-                        observation.slot(),
-                        1,
-                        1,
-                        0,
-                        new TimeLag(0, false),
-                        0,
-                        0,
-                        OptionalDouble.empty(),
-                        SHORT_OF_TIME,
-                        0));
+                        observation.slot(), 1, 1, 0, new TimeLag(0, false), 0, 0, OptionalDouble.empty(), forecast, 0));
         actions.after(new Snapshot(time, Duration.ZERO, List.of(), List.of(slot), List.of()));
     }
 }
