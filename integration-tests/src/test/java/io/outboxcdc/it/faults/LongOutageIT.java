@@ -45,7 +45,7 @@ class LongOutageIT {
 
             long left = trial.outstanding();
             long written = trial.written() - writtenBefore;
-            double timesAsFast = (double) (backlog + written - left) / written;
+            double timesAsFast = (double) (backlog - left) / written;
             System.out.printf(
                     "%s: %d events waited; caught up in %.1f s, at %.1f times the %.0f/s that were written meanwhile%n",
                     profile.label(), backlog, seconds, timesAsFast, written / seconds);
