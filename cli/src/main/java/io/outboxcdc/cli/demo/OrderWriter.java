@@ -59,13 +59,31 @@ final class OrderWriter implements AutoCloseable {
                 settle(connection, inDoubt);
             }
         } catch (SQLException e) {
-            close();
+            disconnect();
             throw e;
         }
     }
 
+    /** Asks once more about a commit that was not answered; where the database is away, it stays out of the ledger. */
     @Override
     public void close() {
+        // Writers are ended by an interrupt, which would end the login too.
+        boolean interrupted = Thread.interrupted();
+        try {
+            if (inDoubt != null) {
+                settle(connection(), inDoubt);
+            }
+        } catch (SQLException e) {
+            inDoubt = null;
+        } finally {
+            disconnect();
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void disconnect() {
         try (Connection closing = open) {
             open = null;
         } catch (SQLException e) {
