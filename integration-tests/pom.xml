@@ -250,11 +250,11 @@
       <id>faults</id>
       <properties>
         <skipITs>false</skipITs>
-        <it.groups>faults &amp; !alone</it.groups>
+        <!-- First the trials of a rate or of a time to recover: beside another pipeline they would measure that one. -->
+        <it.groups>alone</it.groups>
         <it.excluded.groups/>
-        <it.forks>2</it.forks>
-        <!-- So that the longest class is not the last one, and alone. -->
-        <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
+        <it.forks>1</it.forks>
+        <failsafe.runOrder>alphabetical</failsafe.runOrder>
       </properties>
       <build>
         <plugins>
@@ -289,17 +289,16 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Trials of a rate or of a time to recover: beside another pipeline they would measure that one. -->
-                <id>alone</id>
+                <id>side-by-side</id>
                 <goals>
                   <goal>integration-test</goal>
                   <goal>verify</goal>
                 </goals>
                 <configuration>
-                  <groups>alone</groups>
-                  <forkCount>1</forkCount>
-                  <reportNameSuffix>alone</reportNameSuffix>
-                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-alone.xml</summaryFile>
+                  <groups>faults &amp; !alone</groups>
+                  <forkCount>2</forkCount>
+                  <reportNameSuffix>side-by-side</reportNameSuffix>
+                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-side-by-side.xml</summaryFile>
                 </configuration>
               </execution>
             </executions>
