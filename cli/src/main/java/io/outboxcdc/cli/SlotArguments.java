@@ -8,6 +8,8 @@ import io.outboxcdc.cli.slot.OpenTransactions;
 import io.outboxcdc.cli.slot.Redelivery;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.SlotDatabase;
+import io.outboxcdc.cli.verify.Arrivals;
+import io.outboxcdc.cli.verify.CannotVerifyException;
 import io.outboxcdc.stack.PostgresAddress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -57,13 +59,19 @@ final class SlotArguments {
                     + " another server nothing is done.")
     private @Nullable String server;
 
+    /** For a deed that sends nothing again. */
+    int run(Function<Situation, Deed> wanted) throws InterruptedException {
+        return run(wanted, Optional.empty());
+    }
+
     /**
      * Looks, says what would be lost, and does it when that is confirmed and nothing speaks against it.
      *
      * @param wanted what is asked for, from what was found
+     * @param arrivals what need not be sent again; empty where Kafka is not asked
      * @return the exit code
      */
-    int run(Function<Situation, Deed> wanted) throws InterruptedException {
+    int run(Function<Situation, Deed> wanted, Optional<Arrivals> arrivals) throws InterruptedException {
         checkConfirmation();
         PrintWriter out = spec().commandLine().getOut();
         PostgresAddress address = database.address();
@@ -83,8 +91,9 @@ final class SlotArguments {
                     deed instanceof Deed.Recreate recreate ? recreate.sendAgainSince() : Optional.empty();
             boolean refuses = false;
             if (again.isPresent()) {
+                Optional<Arrivals.Search> search = leaveOut(redelivery, arrivals, again.get());
                 Redelivery.Rehearsal rehearsal = redelivery.rehearse(again.get());
-                report.sendsAgain(rehearsal);
+                report.sendsAgain(rehearsal, search);
                 refuses = !rehearsal.refused().isEmpty();
             }
             if (confirm == null) {
@@ -116,6 +125,18 @@ final class SlotArguments {
                             + (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())
                                     ? " Log in as outbox_cdc, or another role with REPLICATION."
                                     : ""),
+                    e);
+        }
+    }
+
+    private Optional<Arrivals.Search> leaveOut(Redelivery redelivery, Optional<Arrivals> arrivals, Instant since)
+            throws SQLException, InterruptedException {
+        try {
+            return arrivals.isEmpty() ? Optional.empty() : Optional.of(redelivery.leaveOut(arrivals.get(), since));
+        } catch (CannotVerifyException e) {
+            throw new CommandFailure(
+                    "Slot " + slot + " is left as it is. " + e.getMessage()
+                            + "\nWithout --bootstrap-servers and --kafka-config all events since then are sent again, also those that Kafka has.",
                     e);
         }
     }

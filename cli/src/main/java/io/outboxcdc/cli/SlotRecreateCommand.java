@@ -1,6 +1,8 @@
 package io.outboxcdc.cli;
 
 import io.outboxcdc.cli.slot.Deed;
+import io.outboxcdc.cli.verify.Arrivals;
+import io.outboxcdc.cli.verify.VerifyProgress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,9 +33,16 @@ final class SlotRecreateCommand implements Callable<Integer> {
             description =
                     "Send the events again that were written since then, in their order: 2026-11-30T12:00:00Z, or 2h"
                             + " for two hours ago. Take the last one that is surely in Kafka, with a margin that is"
-                            + " longer than your longest transaction; consumers drop by id what they have had. Writers wait"
+                            + " longer than your longest transaction; with --bootstrap-servers those that Kafka has are left out,"
+                            + " and without it consumers drop them by their id. Writers wait"
                             + " meanwhile. The slot is registered then too.")
     private @Nullable String sendAgainSince;
+
+    @Mixin
+    private KafkaArguments kafka = new KafkaArguments();
+
+    @Mixin
+    private TopicArguments topics = new TopicArguments();
 
     @Spec
     private CommandSpec command = CommandSpec.create();
@@ -41,7 +50,21 @@ final class SlotRecreateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Deed deed = new Deed.Recreate(Optional.ofNullable(sendAgainSince).map(this::time));
-        return arguments.run(situation -> deed);
+        return arguments.run(situation -> deed, arrivals());
+    }
+
+    private Optional<Arrivals> arrivals() {
+        if (!kafka.areGiven()) {
+            return Optional.empty();
+        }
+        if (sendAgainSince == null) {
+            throw UsageError.of(
+                    command, "Kafka is asked only for what need not be sent again. Give --send-again-since too.");
+        }
+        return Optional.of(new Arrivals(
+                kafka.client(),
+                topics.topics(),
+                new VerifyProgress(command.commandLine().getErr())));
     }
 
     private Instant time(String text) {

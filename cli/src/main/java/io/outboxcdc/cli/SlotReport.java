@@ -5,6 +5,7 @@ import io.outboxcdc.cli.slot.Loss;
 import io.outboxcdc.cli.slot.Redelivery;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.Situation.Slot;
+import io.outboxcdc.cli.verify.Arrivals;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.StoredOffset;
 import io.outboxcdc.monitor.core.Words;
@@ -80,11 +81,17 @@ final class SlotReport {
         out.flush();
     }
 
-    /** What is sent again when it is done: all that the outbox has, whether it was delivered or not. */
-    void sendsAgain(Redelivery.Rehearsal rehearsal) {
+    /** What is sent again when it is done; without a search in Kafka all that the outbox has, delivered or not. */
+    void sendsAgain(Redelivery.Rehearsal rehearsal, Optional<Arrivals.Search> search) {
         List<Redelivery.Refusal> refused = rehearsal.refused();
-        line("  Sends " + rehearsal.events()
-                + " events again, also those that Kafka has; consumers drop them by their id.");
+        line(
+                "  Sends " + rehearsal.events() + " events again"
+                        + search.map(SlotReport::which)
+                                .orElse(
+                                        ", also those that Kafka has; consumers drop them by their id. --bootstrap-servers leaves these out."));
+        search.ifPresent(found -> found.doubts()
+                .forEach(doubt ->
+                        line("  All events of one topic are among them, also those that it has: " + doubt + ".")));
         if (!rehearsal.byCommit()) {
             line(
                     "  Their order is that in which their transactions began: the server does not keep the times of commits"
@@ -96,6 +103,13 @@ final class SlotReport {
             refused.stream().limit(MOST_REFUSALS).forEach(event -> line("    " + event.id() + ": " + event.reason()));
         }
         out.flush();
+    }
+
+    private static String which(Arrivals.Search search) {
+        if (search.topics().isEmpty()) {
+            return search.doubts().isEmpty() ? ", which is all: no topic matches --topics." : ", which is all.";
+        }
+        return ": those that are not in " + String.join(", ", search.topics()) + ".";
     }
 
     /** Whose transactions have to end first. */

@@ -77,7 +77,7 @@ class RelayFaultsIT {
     @Test
     @Tag("faults")
     void threeInstancesThatAreKilledForTenMinutesPublishEachEventOnceInOrder() throws Exception {
-        undergo("killed-long", Duration.ofSeconds(Long.getLong("relay.fault.seconds", 600)), killing());
+        undergo("killed-again-and-again", Duration.ofSeconds(Long.getLong("relay.fault.seconds", 600)), killing());
     }
 
     @Test
@@ -115,7 +115,7 @@ class RelayFaultsIT {
     @Test
     @Tag("faults")
     void aBrokerThatIsAwayForNinetySecondsCostsNothing() throws Exception {
-        undergo("no-broker", Duration.ofSeconds(1), (relays, random) -> {
+        undergo("no-broker-for-90-s", Duration.ofSeconds(1), (relays, random) -> {
             stack.parts().kafkaProcess().kill();
             Thread.sleep(90_000);
             stack.parts().kafkaProcess().start();
@@ -249,7 +249,7 @@ class RelayFaultsIT {
             assertThat(verdict)
                     .as(() -> "seed %d, %d faults%n%s".formatted(seed, faultsUntilNow, stack.logs()))
                     .isEqualTo(new Verdict(verdict.committed(), 0, 0, 0, 0, 0));
-            FaultTable.add("three relays, " + name, "polling relay", verdict, happened);
+            FaultTable.add("three relays, " + name.replace('-', ' '), "polling relay", verdict, happened);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.cli.verify.Arrivals;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -102,6 +104,7 @@ public final class Redelivery {
     private final Connection connection;
     private final String slot;
     private final long oldestOpen;
+    private boolean leavesOutArrived;
 
     /**
      * For the slot {@code slot}, over a connection in auto-commit mode.
@@ -126,6 +129,16 @@ public final class Redelivery {
      *     transactions began
      */
     public record Rehearsal(long events, List<Refusal> refused, boolean byCommit) {}
+
+    /**
+     * Looks what has arrived in Kafka since then, and leaves that out from now on. Once, and while the connector is stopped: what it
+     * delivers later is sent again.
+     */
+    public Arrivals.Search leaveOut(Arrivals arrivals, Instant since) throws SQLException, InterruptedException {
+        Arrivals.Search search = ArrivedIds.load(connection, arrivals, since);
+        leavesOutArrived = true;
+        return search;
+    }
 
     /** Finds out what {@link #perform} would send, and sends nothing. */
     public Rehearsal rehearse(Instant since) throws SQLException {
@@ -256,7 +269,8 @@ public final class Redelivery {
 
     private void copy(String columns, String table, Instant since) throws SQLException {
         try (PreparedStatement copy = connection.prepareStatement("INSERT INTO again SELECT " + columns + ", "
-                + COMMITTED + ", created_at, cmin::text::bigint, ctid FROM " + table + " AS event" + SINCE + ONCE)) {
+                + COMMITTED + ", created_at, cmin::text::bigint, ctid FROM " + table + " AS event" + SINCE + ONCE
+                + (leavesOutArrived ? ArrivedIds.NOT_AMONG_THEM : ""))) {
             copy.setObject(1, at(since));
             copy.setLong(2, oldestOpen);
             copy.executeUpdate();

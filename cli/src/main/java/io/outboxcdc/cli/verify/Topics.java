@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.cli.topics.EventId;
+import io.outboxcdc.cli.topics.EventTopics;
 import io.outboxcdc.cli.topics.HeaderText;
 import io.outboxcdc.cli.topics.TopicReading;
 import io.outboxcdc.client.ledger.Position;
@@ -49,28 +50,34 @@ final class Topics implements AutoCloseable {
     private static final Deserializer<byte[]> NOT_LOOKED_AT = (topic, data) -> new byte[0];
 
     private final KafkaConsumer<byte[], byte[]> consumer;
-    private final VerifyOptions options;
+    private final Properties client;
+    private final EventTopics topics;
+    private final boolean readUncommitted;
     private final List<TopicPartition> lanes = new ArrayList<>();
     private final Map<TopicPartition, Integer> numbers = new HashMap<>();
     private long records;
     private long withoutId;
 
-    private Topics(KafkaConsumer<byte[], byte[]> consumer, VerifyOptions options) {
+    private Topics(
+            KafkaConsumer<byte[], byte[]> consumer, Properties client, EventTopics topics, boolean readUncommitted) {
         this.consumer = consumer;
-        this.options = options;
+        this.client = client;
+        this.topics = topics;
+        this.readUncommitted = readUncommitted;
     }
 
-    static Topics connect(VerifyOptions options) {
-        Properties properties = TopicReading.settings(options.client());
-        if (options.readUncommitted()) {
+    static Topics connect(Properties client, EventTopics topics, boolean readUncommitted) {
+        Properties properties = TopicReading.settings(client);
+        if (readUncommitted) {
             properties.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_uncommitted");
         }
         properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, Integer.toString(FETCH_BYTES));
         properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, "5000");
         try {
-            return new Topics(new KafkaConsumer<>(properties, NOT_LOOKED_AT, NOT_LOOKED_AT), options);
+            return new Topics(
+                    new KafkaConsumer<>(properties, NOT_LOOKED_AT, NOT_LOOKED_AT), client, topics, readUncommitted);
         } catch (KafkaException e) {
-            throw unreachable(e, options);
+            throw unreachable(e, client);
         }
     }
 
@@ -78,7 +85,7 @@ final class Topics implements AutoCloseable {
     Map<TopicPartition, Long> ends() {
         try {
             consumer.listTopics().forEach((topic, partitions) -> {
-                if (options.topics().contains(topic)) {
+                if (topics.contains(topic)) {
                     partitions.forEach(partition -> number(new TopicPartition(topic, partition.partition())));
                 }
             });
@@ -92,7 +99,7 @@ final class Topics implements AutoCloseable {
 
     /** For what a consumer cannot ask. */
     Admin admin() {
-        return Admin.create(GroupReader.settings(options.client()));
+        return Admin.create(GroupReader.settings(client));
     }
 
     /**
@@ -118,7 +125,7 @@ final class Topics implements AutoCloseable {
     }
 
     private Map<TopicPartition, Long> written() throws InterruptedException {
-        if (options.readUncommitted() || lanes.isEmpty()) {
+        if (readUncommitted || lanes.isEmpty()) {
             return Map.of();
         }
         Map<TopicPartition, Long> ends = new HashMap<>();
@@ -267,14 +274,14 @@ final class Topics implements AutoCloseable {
     }
 
     private boolean isDeadLetter(String topic) {
-        return topic.equals(options.topics().deadLetters());
+        return topic.equals(topics.deadLetters());
     }
 
     private CannotVerifyException unreachable(KafkaException e) {
-        return unreachable(e, options);
+        return unreachable(e, client);
     }
 
-    private static CannotVerifyException unreachable(KafkaException e, VerifyOptions options) {
-        return new CannotVerifyException(TopicReading.failure(options.client(), e), e);
+    private static CannotVerifyException unreachable(KafkaException e, Properties client) {
+        return new CannotVerifyException(TopicReading.failure(client, e), e);
     }
 }

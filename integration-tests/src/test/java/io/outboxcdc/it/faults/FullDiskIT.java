@@ -5,9 +5,6 @@ import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.SmallWalVolume;
 import io.outboxcdc.it.sql.TestServer;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.config.ConfigurationReader;
-import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -16,11 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -80,7 +75,7 @@ class FullDiskIT {
                 SlotRecovery.perform(stack, since);
             });
 
-            assertThat(trial.finish()).matches(Outcome::hasAllInOrder);
+            assertThat(trial.finish()).matches(Outcome::keepsThePromise);
         }
     }
 
@@ -108,26 +103,15 @@ class FullDiskIT {
     }
 
     private SlotMonitor watch(FaultStack stack) throws Exception {
-        PostgresAddress database = stack.stack().postgres();
-        Path file = Files.write(
-                folder.resolve("monitor.properties"),
-                List.of(
-                        "http.port=0",
-                        "sample.interval=500ms",
-                        "state.file=" + folder.resolve("state.json"),
-                        "databases=shop",
-                        "database.shop.jdbc.url=jdbc:postgresql://localhost:" + database.port() + "/"
-                                + database.database(),
-                        "database.shop.slots=outbox",
-                        "database.shop.slot.outbox.connector=main/outbox",
-                        volume.setting(),
-                        "connect.clusters=main",
-                        "connect.main.url=" + stack.stack().connectUrl(),
-                        "connect.main.kafka.bootstrap.servers=" + stack.stack().bootstrapServers(),
-                        "action.restart=on",
-                        "action.heartbeat=on",
-                        "action.stop=on"));
-        return SlotMonitor.start(ConfigurationReader.read(file, Map.of(), AlertRule.names()));
+        return TrialMonitor.start(
+                folder,
+                stack.stack().postgres(),
+                stack.stack().connectUrl(),
+                volume.setting(),
+                "connect.main.kafka.bootstrap.servers=" + stack.stack().bootstrapServers(),
+                "action.restart=on",
+                "action.heartbeat=on",
+                "action.stop=on");
     }
 
     private TestServer start() throws IOException {

@@ -40,6 +40,11 @@ record Outcome(
                 && verdict.duplicated() <= profile.duplicatesAllowed(faults, deliveredPerSecond) + faults * OVERLAPPING;
     }
 
+    /** Nothing lost, nothing out of order, and nothing repeated with either profile. */
+    boolean hasEachOnceInOrder() {
+        return hasAllInOrder() && verdict.duplicated() == 0;
+    }
+
     /** Nothing lost, nothing out of order, whatever was repeated. */
     boolean hasAllInOrder() {
         return verdict.lost() == 0

@@ -4,10 +4,12 @@ import io.outboxcdc.client.ledger.Verdict;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.ScriptFolder;
 import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,37 +24,76 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("faults")
 class PublicationLossIT {
 
+    private static final String NOT_STOPPED = "publication dropped and made anew while the connector runs";
+    private static final int TRANSACTIONS = 5;
+    private static final int SKIPPED = TRANSACTIONS * 4;
+
     @TempDir
     private Path folder;
 
     @ParameterizedTest
     @CsvSource({"PG17, EXACTLY_ONCE", "PG17, AT_LEAST_ONCE", "PG18, EXACTLY_ONCE", "PG18, AT_LEAST_ONCE"})
-    void whatWasWrittenWithoutAPublicationIsThereOnceSentAgain(PostgresVersion version, Profile profile)
+    void whatWasWrittenWithoutAPublicationIsThereOnceAndInOrderAfterTheSteps(PostgresVersion version, Profile profile)
             throws Exception {
+        Outcome outcome = undergo("publication dropped, then the documented way", version, profile, (stack, trial) -> {
+            stack.stack().connect().stop(OutboxPipeline.CONNECTOR);
+            stack.awaitNoReader();
+            publishAndWrite(stack, trial);
+        });
+
+        assertThat(outcome).matches(Outcome::hasEachOnceInOrder);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Profile.class)
+    void beforeEighteenNothingOvertakesThoughTheConnectorWasNotStopped(Profile profile) throws Exception {
+        assertThat(undergo(NOT_STOPPED, PostgresVersion.PG17, profile, this::publishAndWrite))
+                .matches(Outcome::keepsThePromise);
+    }
+
+    /** What consumers have got, nobody can take back. */
+    @ParameterizedTest
+    @EnumSource(Profile.class)
+    void withEighteenJustTheSkippedEventsAreLateWhereTheConnectorWasNotStopped(Profile profile) throws Exception {
+        Verdict verdict = undergo(NOT_STOPPED, PostgresVersion.PG18, profile, (stack, trial) -> {
+                    publishAndWrite(stack, trial);
+                    trial.awaitOutstandingBelow(SKIPPED + 1);
+                })
+                .verdict();
+
+        assertThat(verdict.lost()).isZero();
+        assertThat(verdict.duplicated()).isZero();
+        assertThat(verdict.deadLettered()).isZero();
+        assertThat(verdict.outOfOrder()).isEqualTo(SKIPPED);
+    }
+
+    private interface Reaction {
+        void happen(FaultStack stack, Trial trial) throws Exception;
+    }
+
+    private Outcome undergo(String name, PostgresVersion version, Profile profile, Reaction reaction) throws Exception {
         try (TestServer server = TestServer.start(version, folder.resolve("server"));
                 FaultStack stack = FaultStack.startOn(server.address(), profile);
-                Trial trial = stack.trialWithoutLoad("publication dropped and made anew, " + version)) {
-            FaultStack.write(server.address(), trial, 5);
-            stack.awaitConfirmed();
+                Trial trial = stack.trialWithoutLoad(name + ", " + version)) {
             String since = SlotRecovery.now(stack);
-            trial.hurt(() -> {
-                server.run("DROP PUBLICATION outbox");
-                FaultStack.write(server.address(), trial, 5);
-                try (Connection connection = server.connect()) {
-                    ScriptFolder.only(Files.createDirectory(folder.resolve("scripts")), "30_publication.sql")
-                            .applyTo(connection);
-                }
-            });
-            FaultStack.write(server.address(), trial, 5);
+            FaultStack.write(server.address(), trial, TRANSACTIONS);
+            stack.awaitConfirmed();
+            trial.hurt(() -> server.run("DROP PUBLICATION outbox"));
+            FaultStack.write(server.address(), trial, TRANSACTIONS);
 
+            reaction.happen(stack, trial);
             SlotRecovery.perform(stack, since);
+            FaultStack.write(server.address(), trial, TRANSACTIONS);
 
-            Verdict verdict = trial.finish().verdict();
-            assertThat(verdict.lost()).isZero();
-            assertThat(verdict.deadLettered()).isZero();
-            if (!version.isAtLeast(18)) {
-                assertThat(verdict.outOfOrder()).isZero();
-            }
+            return trial.finish();
         }
+    }
+
+    private void publishAndWrite(FaultStack stack, Trial trial) throws Exception {
+        try (Connection connection = stack.stack().postgres().connect()) {
+            ScriptFolder.only(Files.createDirectory(folder.resolve("scripts")), "30_publication.sql")
+                    .applyTo(connection);
+        }
+        FaultStack.write(stack.stack().postgres(), trial, TRANSACTIONS);
     }
 }

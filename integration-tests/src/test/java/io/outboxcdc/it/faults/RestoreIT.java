@@ -82,7 +82,7 @@ class RestoreIT {
                 trial.hurt(() -> SlotRecovery.perform(stack, since));
                 FaultStack.write(address.postgres(), trial, 20);
 
-                assertThat(trial.finish()).matches(Outcome::hasAllInOrder);
+                assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
             }
         }
     }

@@ -1,10 +1,10 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.client.ledger.Verdict;
 import io.outboxcdc.it.DocumentedSql;
 import io.outboxcdc.it.TestHome;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.sql.OutboxSql;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -85,7 +85,7 @@ class SlotFaultsIT extends PipelineTrials {
     @ParameterizedTest
     @EnumSource
     void theDocumentedWayLosesNothingAndKeepsTheOrder(Mishap mishap) throws Exception {
-        String since = stack.text("SELECT clock_timestamp()");
+        String since = SlotRecovery.now(stack);
         try (Trial trial = stack.trialWithoutLoad("slot " + mishap + ", then the documented way")) {
             write(trial, 20);
             stack.awaitConfirmed();
@@ -96,13 +96,29 @@ class SlotFaultsIT extends PipelineTrials {
             trial.hurt(() -> mishap.befall(stack));
             write(trial, 20);
             assertThat(trial.outstanding()).isEqualTo(2 * 20 * 4);
-            recover(since);
+            SlotRecovery.perform(stack, since);
             write(trial, 20);
 
-            Verdict verdict = trial.finish().verdict();
-            assertThat(verdict.lost()).isZero();
-            assertThat(verdict.outOfOrder()).isZero();
-            assertThat(verdict.deadLettered()).isZero();
+            assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
+        }
+    }
+
+    /** By hand nobody asks Kafka: a margin before the time at which the connector was stopped would be repeated. */
+    @Test
+    void theStepsByHandLoseNothingAndKeepTheOrder() throws Exception {
+        try (Trial trial = stack.trialWithoutLoad("slot DROPPED, then the steps by hand without a margin")) {
+            write(trial, 20);
+            stack.awaitConfirmed();
+            stack.stack().connect().stop(OutboxPipeline.CONNECTOR);
+            stack.awaitNoReader();
+            String stoppedAt = stack.text("SELECT clock_timestamp()");
+            write(trial, 20);
+
+            trial.hurt(() -> Mishap.DROPPED.befall(stack));
+            recoverByHand(stoppedAt);
+            write(trial, 20);
+
+            assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
         }
     }
 
@@ -110,7 +126,7 @@ class SlotFaultsIT extends PipelineTrials {
     @ParameterizedTest
     @EnumSource(names = {"DROPPED", "WAL_REMOVED", "IDLE_FOR_TOO_LONG"})
     void aConnectorStartedOnALostSlotPublishesNothingAndMakesNoSlot(Mishap mishap) throws Exception {
-        String since = stack.text("SELECT clock_timestamp()");
+        String since = SlotRecovery.now(stack);
         try (Trial trial = stack.trialWithoutLoad("slot " + mishap + ", connector started")) {
             write(trial, 5);
             stack.awaitConfirmed();
@@ -124,8 +140,8 @@ class SlotFaultsIT extends PipelineTrials {
             assertThat(stack.text("SELECT count(*) FROM pg_replication_slots WHERE wal_status <> 'lost'"))
                     .isEqualTo("0");
 
-            recover(since);
-            assertThat(trial.finish().verdict().lost()).isZero();
+            SlotRecovery.perform(stack, since);
+            assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
         }
     }
 
@@ -134,9 +150,7 @@ class SlotFaultsIT extends PipelineTrials {
     }
 
     /** As the page says it, with the time from which to send again. */
-    private void recover(String since) throws Exception {
-        stack.stack().connect().stop(OutboxPipeline.CONNECTOR);
-        stack.awaitNoReader();
+    private void recoverByHand(String since) throws Exception {
         stack.execute("REVOKE INSERT ON outbox FROM outbox_writer");
         stack.execute(
                 "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = 'outbox'");

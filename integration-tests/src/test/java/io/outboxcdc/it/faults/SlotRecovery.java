@@ -27,7 +27,7 @@ final class SlotRecovery {
         return stack.text("SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS\"Z\"')");
     }
 
-    /** Makes the slot anew while writers go on, and sends again what was written since a time of the server. */
+    /** Makes the slot anew while writers go on, and sends again what Kafka lacks since a time of the server. */
     static void perform(FaultStack stack, String since) throws Exception {
         ConnectRest connect = stack.stack().connect();
         connect.stop(OutboxPipeline.CONNECTOR);
@@ -41,7 +41,8 @@ final class SlotRecovery {
                 .replaceFirst(
                         "'jdbc:[^']*'",
                         Matcher.quoteReplacement("'" + stack.stack().postgres().jdbcUrl() + "'"))
-                .replace("http://connect:8083", stack.stack().connectUrl().toString());
+                .replace("http://connect:8083", stack.stack().connectUrl().toString())
+                .replace("kafka:9092", stack.stack().bootstrapServers());
         Matcher server = SERVER.matcher(Shell.run(command, Map.of()));
         assertThat(server.find()).isTrue();
         Shell.run(command + " --accept-loss --confirm outbox " + server.group(), Map.of());

@@ -1,8 +1,6 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StackWorker;
@@ -10,10 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,22 +41,11 @@ class WokenWorkerIT {
     }
 
     private SlotMonitor monitor(PostgresAddress database, StackWorker worker) throws Exception {
-        Path file = Files.write(
-                folder.resolve("monitor.properties"),
-                List.of(
-                        "http.port=0",
-                        "sample.interval=1s",
-                        "state.file=" + folder.resolve("state.json"),
-                        "databases=shop",
-                        "database.shop.jdbc.url=jdbc:postgresql://%s:%d/%s"
-                                .formatted(database.host(), database.port(), database.database()),
-                        "database.shop.user=" + database.user(),
-                        "database.shop.password=${env:PASSWORD}",
-                        "database.shop.slots=outbox",
-                        "database.shop.slot.outbox.connector=main/outbox",
-                        "connect.clusters=main",
-                        "connect.main.url=" + worker.url()));
-        return SlotMonitor.start(
-                ConfigurationReader.read(file, Map.of("PASSWORD", database.password()), AlertRule.names()));
+        return TrialMonitor.start(
+                folder,
+                database,
+                worker.url(),
+                "database.shop.user=" + database.user(),
+                "database.shop.password=${env:PASSWORD}");
     }
 }

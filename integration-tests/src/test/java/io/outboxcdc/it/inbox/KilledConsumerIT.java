@@ -89,6 +89,11 @@ class KilledConsumerIT {
     private static final class Worker implements Ordeal.Publisher {
 
         @Override
+        public String name() {
+            return "worker";
+        }
+
+        @Override
         public void killAndStart(Random random) {
             stack.parts().connectProcess().kill();
             stack.parts().connectProcess().start();

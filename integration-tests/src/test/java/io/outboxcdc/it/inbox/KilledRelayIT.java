@@ -35,6 +35,11 @@ class KilledRelayIT {
     private record Relays(List<RelayProcess> instances) implements Ordeal.Publisher, AutoCloseable {
 
         @Override
+        public String name() {
+            return "relays";
+        }
+
+        @Override
         public void killAndStart(Random random) throws IOException {
             instances.get(random.nextInt(instances.size())).killAndRestart();
         }

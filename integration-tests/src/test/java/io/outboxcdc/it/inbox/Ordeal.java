@@ -42,6 +42,9 @@ record Ordeal(InboxStack stack, Path logs) {
     /** Whoever brings the events from the outbox to Kafka. */
     interface Publisher {
 
+        /** As the table of faults calls it. */
+        String name();
+
         /** Kills it, or one of its instances, and starts it again. */
         void killAndStart(Random random) throws Exception;
 
@@ -101,7 +104,7 @@ record Ordeal(InboxStack stack, Path logs) {
                         .isEmpty();
             }
             FaultTable.add(
-                    "consumers and their publisher SIGKILL, " + type,
+                    "consumers and %s SIGKILL for %d s".formatted(publisher.name(), length.toSeconds()),
                     "inbox",
                     new Verdict(events, 0, 0, 0, 0, 0),
                     faults);

@@ -1,0 +1,38 @@
+package io.outboxcdc.it.faults;
+
+import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.monitor.alert.AlertRule;
+import io.outboxcdc.monitor.config.ConfigurationReader;
+import io.outboxcdc.stack.PostgresAddress;
+
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The slot monitor beside the pipeline of a trial. */
+final class TrialMonitor {
+
+    private TrialMonitor() {}
+
+    /** It calls the database {@code shop} and the Connect cluster {@code main}; {@code more} are further lines of its file. */
+    static SlotMonitor start(Path folder, PostgresAddress database, URI worker, String... more) throws Exception {
+        List<String> lines = new ArrayList<>(List.of(
+                "http.port=0",
+                "sample.interval=500ms",
+                "state.file=" + folder.resolve("state.json"),
+                "databases=shop",
+                "database.shop.jdbc.url=jdbc:postgresql://%s:%d/%s"
+                        .formatted(database.host(), database.port(), database.database()),
+                "database.shop.slots=outbox",
+                "database.shop.slot.outbox.connector=main/outbox",
+                "connect.clusters=main",
+                "connect.main.url=" + worker));
+        lines.addAll(List.of(more));
+        Path file = Files.write(folder.resolve("monitor.properties"), lines);
+        return SlotMonitor.start(
+                ConfigurationReader.read(file, Map.of("PASSWORD", database.password()), AlertRule.names()));
+    }
+}
