@@ -1,5 +1,10 @@
 package io.outboxcdc.it;
 
+import io.outboxcdc.cli.demo.CommitClock;
+import io.outboxcdc.cli.demo.DemoSchema;
+import io.outboxcdc.cli.demo.OrderWriters;
+import io.outboxcdc.cli.demo.Outages;
+import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackProcess;
@@ -17,6 +22,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -125,23 +132,39 @@ class RunningPipelineIT {
     /** The server commits, and says to the client that its connection ends: a commit that only looks like a failure. */
     @Test
     void aCommitThatWasNotAnsweredCountsAsWhatBecameOfIt() throws Exception {
-        PostgresAddress postgres = pipeline.stack().postgres();
-        OutboxTable outbox = new OutboxTable(postgres);
         long before = rows();
         Outboxctl demo = writeWithoutEnd();
 
-        outbox.execute("ALTER SYSTEM SET synchronous_standby_names = 'nobody'");
-        outbox.execute("SELECT pg_reload_conf()");
-        try {
-            await().atMost(SOON).until(() -> count(postgres, "SELECT count(*)" + WAITING_COMMITS) > 0);
-            outbox.execute("SELECT pg_terminate_backend(pid)" + WAITING_COMMITS);
-            demo.awaitError("is tried again", SOON);
-        } finally {
-            outbox.execute("ALTER SYSTEM RESET synchronous_standby_names");
-            outbox.execute("SELECT pg_reload_conf()");
-        }
+        leaveCommitsUnanswered(() -> demo.awaitError("is tried again", SOON));
 
         endsCleanAfterTheOutage(demo, before);
+    }
+
+    @Test
+    @SuppressWarnings("try") // the writers work by themselves
+    void aWriterThatIsStoppedBeforeItsNextTryStillAsksWhatBecameOfItsCommit() throws Exception {
+        long before = rows();
+        Ledger ledger = new Ledger();
+        AtomicBoolean failed = new AtomicBoolean();
+        Outages holdingTheFirstToFail = new Outages(SOON, sentence -> {
+            boolean first = failed.compareAndSet(false, true);
+            while (first && !Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+        });
+
+        try (DemoSchema schema = DemoSchema.create(database);
+                OrderWriters writers = OrderWriters.start(
+                        database, ledger, new CommitClock(), Long.MAX_VALUE, 200, holdingTheFirstToFail)) {
+            await().atMost(SOON).until(() -> ledger.outstanding() > 100);
+            leaveCommitsUnanswered(() -> await().atMost(SOON).untilTrue(failed));
+        }
+
+        assertThat(ledger.verdict().committed()).isEqualTo(rows() - before);
+        OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
+        String end = outbox.walPosition();
+        // The next test would take these events for its own.
+        await().atMost(SOON).until(() -> outbox.slotHasConfirmed(end));
     }
 
     @Test
@@ -167,6 +190,21 @@ class RunningPipelineIT {
 
         assertThat(demo.awaitExit(SOON)).isEqualTo(1);
         assertThat(demo.errorLines()).singleElement().asString().contains("template1", "public.outbox", "--jdbc-url");
+    }
+
+    private static void leaveCommitsUnanswered(Runnable awaitFailure) throws Exception {
+        PostgresAddress postgres = pipeline.stack().postgres();
+        OutboxTable outbox = new OutboxTable(postgres);
+        outbox.execute("ALTER SYSTEM SET synchronous_standby_names = 'nobody'");
+        outbox.execute("SELECT pg_reload_conf()");
+        try {
+            await().atMost(SOON).until(() -> count(postgres, "SELECT count(*)" + WAITING_COMMITS) > 0);
+            outbox.execute("SELECT pg_terminate_backend(pid)" + WAITING_COMMITS);
+            awaitFailure.run();
+        } finally {
+            outbox.execute("ALTER SYSTEM RESET synchronous_standby_names");
+            outbox.execute("SELECT pg_reload_conf()");
+        }
     }
 
     private static Outboxctl writeWithoutEnd() throws Exception {
