@@ -91,9 +91,9 @@ final class SlotArguments {
                     deed instanceof Deed.Recreate recreate ? recreate.sendAgainSince() : Optional.empty();
             boolean refuses = false;
             if (again.isPresent()) {
-                Optional<Arrivals.Search> search = leaveOut(redelivery, arrivals, again.get());
+                Optional<List<String>> topics = leaveOut(redelivery, arrivals, again.get());
                 Redelivery.Rehearsal rehearsal = redelivery.rehearse(again.get());
-                report.sendsAgain(rehearsal, search);
+                report.sendsAgain(rehearsal, topics);
                 refuses = !rehearsal.refused().isEmpty();
             }
             if (confirm == null) {
@@ -107,6 +107,8 @@ final class SlotArguments {
             }
             if (deed instanceof Deed.Recreate) {
                 awaitOpenTransactions(connection, report);
+                // Minutes may have passed, in which somebody has started the connector.
+                refuse(slotDatabase.read(connector.read()), deed, loss);
             }
             slotDatabase.log(deed, found, loss);
             if (again.isPresent()) {
@@ -129,7 +131,7 @@ final class SlotArguments {
         }
     }
 
-    private Optional<Arrivals.Search> leaveOut(Redelivery redelivery, Optional<Arrivals> arrivals, Instant since)
+    private Optional<List<String>> leaveOut(Redelivery redelivery, Optional<Arrivals> arrivals, Instant since)
             throws SQLException, InterruptedException {
         try {
             return arrivals.isEmpty() ? Optional.empty() : Optional.of(redelivery.leaveOut(arrivals.get(), since));

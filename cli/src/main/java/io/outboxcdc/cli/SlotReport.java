@@ -5,7 +5,6 @@ import io.outboxcdc.cli.slot.Loss;
 import io.outboxcdc.cli.slot.Redelivery;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.Situation.Slot;
-import io.outboxcdc.cli.verify.Arrivals;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.StoredOffset;
 import io.outboxcdc.monitor.core.Words;
@@ -22,6 +21,9 @@ import java.util.Optional;
 final class SlotReport {
 
     private static final String SEND_AGAIN = "\"When a slot is lost or gone\" in sql/README.md";
+
+    private static final String ALL_OF_THEM =
+            ", also those that Kafka has; consumers drop them by their id. --bootstrap-servers leaves these out.";
 
     private static final int MOST_REFUSALS = 20;
 
@@ -81,17 +83,17 @@ final class SlotReport {
         out.flush();
     }
 
-    /** What is sent again when it is done; without a search in Kafka all that the outbox has, delivered or not. */
-    void sendsAgain(Redelivery.Rehearsal rehearsal, Optional<Arrivals.Search> search) {
+    /** What is sent again when it is done; where no topics were read, all that the outbox has, delivered or not. */
+    void sendsAgain(Redelivery.Rehearsal rehearsal, Optional<List<String>> topics) {
         List<Redelivery.Refusal> refused = rehearsal.refused();
-        line(
-                "  Sends " + rehearsal.events() + " events again"
-                        + search.map(SlotReport::which)
-                                .orElse(
-                                        ", also those that Kafka has; consumers drop them by their id. --bootstrap-servers leaves these out."));
-        search.ifPresent(found -> found.doubts()
-                .forEach(doubt ->
-                        line("  All events of one topic are among them, also those that it has: " + doubt + ".")));
+        line("  Sends " + rehearsal.events() + " events again"
+                + topics.map(SlotReport::which).orElse(ALL_OF_THEM));
+        if (rehearsal.repeats() > 0) {
+            line(
+                    "  Among them are " + rehearsal.repeats()
+                            + " that Kafka has: an earlier event of their aggregate is not there, or not"
+                            + " any more. That one comes late, and these are repeated behind it, so that the newest comes last.");
+        }
         if (!rehearsal.byCommit()) {
             line(
                     "  Their order is that in which their transactions began: the server does not keep the times of commits"
@@ -105,11 +107,10 @@ final class SlotReport {
         out.flush();
     }
 
-    private static String which(Arrivals.Search search) {
-        if (search.topics().isEmpty()) {
-            return search.doubts().isEmpty() ? ", which is all: no topic matches --topics." : ", which is all.";
-        }
-        return ": those that are not in " + String.join(", ", search.topics()) + ".";
+    private static String which(List<String> topics) {
+        return topics.isEmpty()
+                ? ", which is all: no topic matches --topics."
+                : ": those that are not in " + String.join(", ", topics) + ".";
     }
 
     /** Whose transactions have to end first. */
@@ -174,7 +175,8 @@ final class SlotReport {
                             ? "send again what is missing (" + SEND_AGAIN
                                     + ", step 6), then DELETE FROM outbox_slot WHERE slot_name = '" + name
                                     + "', apply 50_grants.sql, start the connector."
-                            : "start the connector. Then outboxctl verify --at-least-once says whether any event is still missing.");
+                            : "start the connector. Then outboxctl verify says whether any event is still missing; where some"
+                                    + " were repeated, give it --at-least-once.");
         }
         return Optional.of(
                 loss.isNone()

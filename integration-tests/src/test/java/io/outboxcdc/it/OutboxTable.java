@@ -150,7 +150,7 @@ final class OutboxTable {
                 .equals("true");
     }
 
-    private String text(String query) throws SQLException {
+    String text(String query) throws SQLException {
         try (Connection connection = database.connect();
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {

@@ -20,6 +20,9 @@ import java.util.List;
  */
 public final class Redelivery {
 
+    /** That in which the events of the table {@code again} are sent. */
+    static final String ORDER = "committed, nth, begun, place";
+
     private static final String LOCK_NOT_AVAILABLE = "55P03";
     private static final int TRIES = 12;
 
@@ -82,7 +85,7 @@ public final class Redelivery {
             DECLARE
                 event record;
             BEGIN
-                FOR event IN SELECT * FROM again ORDER BY committed, nth, begun, place LOOP
+                FOR event IN SELECT * FROM again ORDER BY %s LOOP
                     INSERT INTO public.outbox (%s) VALUES (%s);
                 END LOOP;
             END
@@ -125,19 +128,22 @@ public final class Redelivery {
      * What would be sent again.
      *
      * @param events how many; those that are refused are not among them
+     * @param repeats how many of them are known to be in Kafka, and follow a missing one of their aggregate
      * @param byCommit whether in the order of their commits; else, since the server does not keep these, in that in which their
      *     transactions began
      */
-    public record Rehearsal(long events, List<Refusal> refused, boolean byCommit) {}
+    public record Rehearsal(long events, long repeats, List<Refusal> refused, boolean byCommit) {}
 
     /**
      * Looks what has arrived in Kafka since then, and leaves that out from now on. Once, and while the connector is stopped: what it
      * delivers later is sent again.
+     *
+     * @return the event topics that were read
      */
-    public Arrivals.Search leaveOut(Arrivals arrivals, Instant since) throws SQLException, InterruptedException {
-        Arrivals.Search search = ArrivedIds.load(connection, arrivals, since);
+    public List<String> leaveOut(Arrivals arrivals, Instant since) throws SQLException, InterruptedException {
+        List<String> topics = ArrivedIds.load(connection, arrivals, since);
         leavesOutArrived = true;
-        return search;
+        return topics;
     }
 
     /** Finds out what {@link #perform} would send, and sends nothing. */
@@ -152,7 +158,8 @@ public final class Redelivery {
                     refused.add(new Refusal(row.getString(1), row.getString(2)));
                 }
             }
-            return new Rehearsal(gathered(), refused, keepsCommitTimes());
+            return new Rehearsal(
+                    gathered(), leavesOutArrived ? ArrivedIds.repeats(connection) : 0, refused, keepsCommitTimes());
         } finally {
             connection.rollback();
             connection.setAutoCommit(true);
@@ -212,7 +219,7 @@ public final class Redelivery {
     private long write(Instant since) throws SQLException {
         Columns columns = gather(since);
         execute(connection, "DELETE FROM public.outbox WHERE id IN (SELECT id FROM again)");
-        execute(connection, WRITE.formatted(columns.names(), columns.ofEvent()));
+        execute(connection, WRITE.formatted(ORDER, columns.names(), columns.ofEvent()));
         return gathered();
     }
 
@@ -257,6 +264,9 @@ public final class Redelivery {
             copy(ofDetached, table, since);
         }
         copy(ofAttached, "public.outbox", since);
+        if (leavesOutArrived) {
+            ArrivedIds.leaveOut(connection);
+        }
         execute(
                 connection,
                 "CREATE TEMPORARY TABLE trial (LIKE public.outbox INCLUDING CONSTRAINTS INCLUDING DEFAULTS"
@@ -269,8 +279,7 @@ public final class Redelivery {
 
     private void copy(String columns, String table, Instant since) throws SQLException {
         try (PreparedStatement copy = connection.prepareStatement("INSERT INTO again SELECT " + columns + ", "
-                + COMMITTED + ", created_at, cmin::text::bigint, ctid FROM " + table + " AS event" + SINCE + ONCE
-                + (leavesOutArrived ? ArrivedIds.NOT_AMONG_THEM : ""))) {
+                + COMMITTED + ", created_at, cmin::text::bigint, ctid FROM " + table + " AS event" + SINCE + ONCE)) {
             copy.setObject(1, at(since));
             copy.setLong(2, oldestOpen);
             copy.executeUpdate();

@@ -1,24 +1,18 @@
 package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.cli.topics.EventTopics;
+import io.outboxcdc.client.ledger.Sighting;
 import org.apache.kafka.common.TopicPartition;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.UUID;
 import java.util.function.Consumer;
 
-/**
- * The events that a {@code read_committed} consumer finds in their topics. In doubt an event has not arrived: sending it again costs a
- * repeat, and leaving it out would lose it. A dead letter has not arrived either, since its row may have been corrected. Not
- * thread-safe.
- */
+/** The events and dead letters that a {@code read_committed} consumer finds in their topics. Not thread-safe. */
 public final class Arrivals {
 
     /** A producer's default {@code transaction.timeout.ms}, and the time that a broker takes to notice. */
@@ -36,33 +30,22 @@ public final class Arrivals {
     }
 
     /**
-     * Where events were looked for.
+     * Hands over what has arrived since then, and some of what came earlier; an id may come more than once.
      *
-     * @param topics those that were read, by name
-     * @param doubts for each other event topic, why it was not
-     */
-    public record Search(List<String> topics, List<String> doubts) {}
-
-    /**
-     * Hands over the ids of what has arrived since then, and of some earlier events; an id may come more than once. A topic that may have
-     * dropped such records is not read: its older events would be sent again without the newer ones, and have the last word.
-     *
+     * @return the names of the event topics that were read, sorted
      * @throws CannotVerifyException when Kafka cannot be read, or a producer's transaction does not end
      */
-    public Search since(Instant since, Consumer<UUID> ids) throws InterruptedException {
+    public List<String> since(Instant since, Consumer<Sighting> sightings) throws InterruptedException {
         try (Topics topics = Topics.connect(client, eventTopics, false)) {
+            // Transactions are waited for in the partitions that this has found.
             topics.ends();
             awaitTransactions(topics);
-            Map<TopicPartition, Long> ends = new HashMap<>(topics.ends());
-            Search search = search(topics, since);
-            ends.keySet().removeIf(partition -> !search.topics().contains(partition.topic()));
-            topics.read(
-                    topics.from(since.minus(Retention.CLOCKS), ends),
-                    ends,
-                    ends,
-                    sighting -> ids.accept(sighting.id()),
-                    progress);
-            return search;
+            Map<TopicPartition, Long> ends = topics.ends();
+            topics.read(topics.from(since.minus(Retention.CLOCKS), ends), ends, ends, sightings, progress);
+            return topics.names().stream()
+                    .filter(name -> !name.equals(eventTopics.deadLetters()))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -73,18 +56,5 @@ public final class Arrivals {
                     "A producer's transaction is open in " + open
                             + ", and nobody sees what lies behind it. kafka-transactions.sh find-hanging names one that does not end.");
         }
-    }
-
-    private Search search(Topics topics, Instant since) throws InterruptedException {
-        TopicRetention retention = TopicRetention.read(topics, eventTopics, Instant.now());
-        Set<String> names = new TreeSet<>(topics.names());
-        names.remove(eventTopics.deadLetters());
-        return new Search(
-                names.stream()
-                        .filter(name -> retention.doubt(name, since).isEmpty())
-                        .toList(),
-                names.stream()
-                        .flatMap(name -> retention.doubt(name, since).stream())
-                        .toList());
     }
 }

@@ -9,11 +9,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 
 /**
@@ -25,7 +22,6 @@ final class TopicRetention {
     private final EventTopics topics;
     private final Map<String, Retention> ofTopics = new HashMap<>();
     private final Map<String, Retention> ofTypes = new HashMap<>();
-    private final Set<String> described = new HashSet<>();
     private Retention doubted = Retention.OF_ALL;
 
     private TopicRetention(EventTopics topics) {
@@ -33,11 +29,10 @@ final class TopicRetention {
     }
 
     /** As the topics are now. */
-    static TopicRetention read(Topics topics, EventTopics eventTopics, Instant now) throws InterruptedException {
-        TopicRetention retention = new TopicRetention(eventTopics);
+    static TopicRetention read(Topics topics, VerifyOptions options, Instant now) throws InterruptedException {
+        TopicRetention retention = new TopicRetention(options.topics());
         Map<TopicPartition, Long> beginnings = topics.beginnings();
         Map<String, Config> configs = configs(topics);
-        retention.described.addAll(configs.keySet());
         Map<TopicPartition, Instant> firsts = new HashMap<>();
         topics.firstFrom(Instant.EPOCH, beginnings.keySet())
                 .forEach((partition, first) -> firsts.put(partition, Instant.ofEpochMilli(first.timestamp())));
@@ -64,16 +59,6 @@ final class TopicRetention {
         boolean holds = retention.droppedUntil().isEmpty() || createdAtMicros > retention.micros();
         doubted = holds ? doubted : doubted.worse(retention);
         return holds;
-    }
-
-    /** Why a topic may lack records that it has got since then; empty when it has them all. */
-    Optional<String> doubt(String topic, Instant since) {
-        if (!described.contains(topic)) {
-            return Optional.of(
-                    "topic " + topic + " may be compacted: reading its settings takes the right DESCRIBE_CONFIGS");
-        }
-        Retention retention = ofTopics.getOrDefault(topic, Retention.OF_ALL);
-        return retention.droppedUntil().filter(until -> !until.isBefore(since)).map(until -> retention.reason());
     }
 
     /** What kept the shortest, of all for which {@link #holds} was denied. */

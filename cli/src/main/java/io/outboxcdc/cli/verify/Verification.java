@@ -44,7 +44,7 @@ public final class Verification {
                 Topics topics = Topics.connect(options.client(), options.topics(), options.readUncommitted());
                 Reconciliation ledger = new Reconciliation(options.tempFolder(), Reconciliation.EVENTS_IN_MEMORY)) {
             Map<TopicPartition, Long> endsBefore = topics.ends();
-            TopicRetention retention = TopicRetention.read(topics, options.topics(), Instant.now());
+            TopicRetention retention = TopicRetention.read(topics, options, Instant.now());
             RowsRead rows = database.readInto(ledger, retention, options, progress);
             SlotState slots = SlotState.await(database.connection(), options.slots(), rows, options.grace(), progress);
             Set<TopicPartition> unreadable = topics.awaitTransactions(options.grace(), progress);

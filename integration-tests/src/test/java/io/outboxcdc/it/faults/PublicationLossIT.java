@@ -51,7 +51,7 @@ class PublicationLossIT {
                 .matches(Outcome::keepsThePromise);
     }
 
-    /** What consumers have got, nobody can take back. */
+    /** What consumers have got, nobody can take back; it is repeated behind the late events, so that the newest comes last. */
     @ParameterizedTest
     @EnumSource(Profile.class)
     void withEighteenJustTheSkippedEventsAreLateWhereTheConnectorWasNotStopped(Profile profile) throws Exception {
@@ -62,7 +62,7 @@ class PublicationLossIT {
                 .verdict();
 
         assertThat(verdict.lost()).isZero();
-        assertThat(verdict.duplicated()).isZero();
+        assertThat(verdict.duplicated()).as("as many had overtaken them").isEqualTo(SKIPPED);
         assertThat(verdict.deadLettered()).isZero();
         assertThat(verdict.outOfOrder()).isEqualTo(SKIPPED);
     }

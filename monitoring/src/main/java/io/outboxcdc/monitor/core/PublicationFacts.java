@@ -113,7 +113,8 @@ public record PublicationFacts(
                         ? "Take the filter off in one transaction: ALTER PUBLICATION " + publication + " DROP TABLE "
                                 + table + "; ALTER PUBLICATION " + publication + " ADD TABLE " + table
                                 + "; then apply 30_publication.sql, and send again what it has kept out."
-                        : "Apply 30_publication.sql. Then send again what is missing: outboxctl verify names it.")
+                        : "Stop the connector, so that no new event overtakes those that were kept out. Apply 30_publication.sql."
+                                + " Then send again what is missing, by outboxctl slot recreate, and start the connector.")
                 + " Never drop a publication that a slot reads.";
     }
 }

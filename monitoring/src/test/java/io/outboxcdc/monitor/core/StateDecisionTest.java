@@ -219,7 +219,7 @@ class StateDecisionTest {
                 .isEqualTo(
                         "publication outbox does not exist; and nobody reads the slot: connector main/outbox is STOPPED");
         assertThat(unread.next())
-                .startsWith("Apply 30_publication.sql.")
+                .containsSubsequence("Stop the connector", "Apply 30_publication.sql.", "start the connector")
                 .contains("After that: Get the connector running");
         assertThat(ending.cause()).contains("the next checkpoint may drop it", "connector main/outbox is STOPPED");
         assertThat(ending.next()).startsWith("Raise max_slot_wal_keep_size now").endsWith("Then get the reader going.");

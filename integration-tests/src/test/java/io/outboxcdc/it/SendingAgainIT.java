@@ -1,0 +1,239 @@
+package io.outboxcdc.it;
+
+import io.outboxcdc.stack.GivenDatabaseConsent;
+import io.outboxcdc.stack.OutboxPipeline;
+import io.outboxcdc.stack.StartupProgress;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.sql.Connection;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * {@code slot recreate} asks Kafka what need not be sent again. What would break: an event is left out that no consumer has got, or an old
+ * one has the last word in its topic.
+ */
+class SendingAgainIT {
+
+    private static final Duration SOON = Duration.ofMinutes(3);
+    private static final String EVENTS = "outbox.event.";
+
+    private static OutboxPipeline pipeline;
+    private static OutboxTable outbox;
+    private static Topics topics;
+
+    @BeforeAll
+    static void start() {
+        pipeline = OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        outbox = new OutboxTable(pipeline.stack().postgres());
+        topics = new Topics(pipeline.stack());
+    }
+
+    @AfterAll
+    static void stop() {
+        if (topics != null) {
+            topics.close();
+        }
+        if (pipeline != null) {
+            pipeline.close();
+        }
+    }
+
+    @BeforeEach
+    void emptyTheOutbox() throws Exception {
+        outbox.execute("DELETE FROM outbox");
+    }
+
+    @Test
+    void whatKafkaHasIsNotSentAgainHoweverMuchItIs() throws Exception {
+        outbox.execute("INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload)"
+                + " SELECT gen_random_uuid(), 'many', n, 'Counted', '{}' FROM generate_series(1, 12000) AS n");
+        delivered("many");
+        loseTheSlot();
+        UUID missing = outbox.insert(OutboxRow.of("many"));
+
+        assertThat(sendAgain()).contains("Sends 1 events again: those that are not in ", EVENTS + "many");
+
+        delivered("many");
+        assertThat(topics.idsOf(EVENTS + "many"))
+                .hasSize(12_003)
+                .doesNotHaveDuplicates()
+                .contains(missing);
+    }
+
+    @Test
+    void neitherAnAbortedRecordNorADeadLetterCountsAsArrived() throws Exception {
+        UUID first = delivered("unseen");
+        UUID corrected = outbox.insertUnchecked(OutboxRow.of("un/seen"));
+        topics.await("outbox.dead-letter", corrected, SOON);
+        loseTheSlot();
+        outbox.execute("DELETE FROM outbox WHERE id = '" + corrected + "'");
+        outbox.insertAll(Map.of(corrected, OutboxRow.of("unseen")));
+        UUID aborted = outbox.insert(OutboxRow.of("unseen"));
+        produceAndAbort(EVENTS + "unseen", aborted);
+
+        sendAgain();
+
+        UUID last = delivered("unseen");
+        assertThat(topics.idsOf(EVENTS + "unseen")).containsExactly(first, corrected, aborted, last);
+    }
+
+    @Test
+    void behindAGapTheLaterEventsOfThatAggregateAloneAreRepeated() throws Exception {
+        UUID first = delivered("gap");
+        loseTheSlot();
+        UUID skipped = outbox.insert(OutboxRow.of("gap"));
+        outbox.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+        pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
+        UUID ofAnother = outbox.insert(OutboxRow.of("gap").key("another"));
+        topics.await(EVENTS + "gap", ofAnother, SOON);
+        UUID later = delivered("gap");
+        loseTheSlot();
+
+        assertThat(sendAgain()).contains("Sends 2 events again", "Among them are 1 that Kafka has");
+
+        UUID last = delivered("gap");
+        assertThat(topics.idsOf(EVENTS + "gap"))
+                .containsOnlyOnce(ofAnother)
+                .filteredOn(id -> !id.equals(ofAnother))
+                .containsExactly(first, later, skipped, later, last);
+    }
+
+    @Test
+    void anEventThatItsTopicHasDroppedDoesNotGetTheLastWord() throws Exception {
+        UUID older = delivered("cut");
+        UUID newer = delivered("cut");
+        ConsumerRecord<byte[], byte[]> kept = topics.await(EVENTS + "cut", newer, SOON);
+        try (Admin admin = Admin.create(Map.<String, Object>of("bootstrap.servers", kafka()))) {
+            TopicPartition partition = new TopicPartition(kept.topic(), kept.partition());
+            admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(kept.offset())))
+                    .all()
+                    .get();
+        }
+        loseTheSlot();
+
+        sendAgain();
+
+        UUID last = delivered("cut");
+        assertThat(topics.idsOf(EVENTS + "cut")).containsExactly(newer, older, newer, last);
+    }
+
+    @Test
+    void aDeadLetterIsNoGap() throws Exception {
+        topics.await(
+                "outbox.dead-letter",
+                outbox.insertUnchecked(OutboxRow.of("sound").headers("[1]")),
+                SOON);
+        UUID later = delivered("sound");
+        loseTheSlot();
+
+        sendAgain();
+
+        UUID last = delivered("sound");
+        assertThat(topics.idsOf(EVENTS + "sound")).containsExactly(later, last);
+    }
+
+    @Test
+    void nothingIsDoneWhereTheConnectorWasStartedWhileTheCommandWaited() throws Exception {
+        delivered("meanwhile");
+        stopAndForgetTheOffsets();
+        Outboxctl refused;
+        try (Connection open = pipeline.stack().postgres().connect();
+                Statement statement = open.createStatement()) {
+            statement.execute("BEGIN; SELECT pg_current_xact_id()");
+            refused = recreate(kafka());
+            refused.awaitLine("Waits for open transactions", SOON);
+            pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
+            delivered("meanwhile");
+            pipeline.stack().connect().stop(OutboxPipeline.CONNECTOR);
+            await().atMost(SOON).until(outbox::slotIsFree);
+        }
+
+        assertThat(refused.awaitExit(SOON)).as(refused.everything()).isEqualTo(1);
+        assertThat(refused.errors()).contains("is left as it is", "Kafka Connect stores offset");
+        pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
+    }
+
+    @Test
+    void nothingIsDoneWhereKafkaCannotBeAsked() throws Exception {
+        delivered("unasked");
+        loseTheSlot();
+
+        Outboxctl refused = recreate("no-port");
+
+        assertThat(refused.awaitExit(SOON)).isEqualTo(1);
+        assertThat(refused.errors()).contains("is left as it is", "Without --bootstrap-servers");
+        assertThat(outbox.text("SELECT count(*) FROM pg_replication_slots")).isEqualTo("0");
+        assertThat(sendAgain()).contains("Sent 0 events again");
+    }
+
+    private static UUID delivered(String type) throws Exception {
+        UUID id = outbox.insert(OutboxRow.of(type));
+        topics.await(EVENTS + type, id, SOON);
+        return id;
+    }
+
+    private static void loseTheSlot() throws Exception {
+        stopAndForgetTheOffsets();
+        outbox.execute("SELECT pg_drop_replication_slot('outbox')");
+    }
+
+    private static void stopAndForgetTheOffsets() throws Exception {
+        pipeline.stack().connect().stop(OutboxPipeline.CONNECTOR);
+        await().atMost(SOON).until(outbox::slotIsFree);
+        pipeline.stack().connect().deleteOffsets(OutboxPipeline.CONNECTOR);
+    }
+
+    private static void produceAndAbort(String topic, UUID id) throws Exception {
+        Map<String, Object> settings = Map.of("bootstrap.servers", kafka(), "transactional.id", "aborting");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            ProducerRecord<String, String> record = new ProducerRecord<>(topic, "{}");
+            record.headers().add("id", id.toString().getBytes(UTF_8));
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(record).get();
+            producer.abortTransaction();
+        }
+    }
+
+    private static String sendAgain() throws Exception {
+        Outboxctl done = recreate(kafka());
+        assertThat(done.awaitExit(SOON)).as(done.everything()).isZero();
+        pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
+        return done.output();
+    }
+
+    private static Outboxctl recreate(String kafka) throws Exception {
+        return Outboxctl.start(
+                "slot",
+                "recreate",
+                "outbox",
+                "--send-again-since=1h",
+                "--accept-loss",
+                "--confirm=outbox",
+                "--server=" + outbox.text("SELECT system_identifier FROM pg_control_system()"),
+                "--jdbc-url=" + pipeline.stack().postgres().jdbcUrl(),
+                "--connect-url=" + pipeline.stack().connectUrl(),
+                "--bootstrap-servers=" + kafka);
+    }
+
+    private static String kafka() {
+        return pipeline.stack().bootstrapServers();
+    }
+}
