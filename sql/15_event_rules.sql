@@ -32,7 +32,7 @@ BEGIN
             'Keep the content elsewhere and send a reference to it. The limit is outbox.max_record_bytes, see '
             'sql/README.md, and max.record.bytes of the router.'),
         ('outbox_sealed', 'created_at', 'created_at is older than the outbox keeps events', format('It is %s.', actual),
-            'Leave created_at out, so that it is now(); in a transaction that began this long ago, begin another.'))
+            'Leave created_at out, so that it is the present; where it defaults to now(), begin another transaction.'))
         AS r (name, at_column, problem, detail, hint)
     WHERE name = rule;
     RAISE EXCEPTION 'event refused by "%": %', rule, coalesce(said.problem, 'it breaks this rule')

@@ -42,6 +42,7 @@ BEGIN
         END IF;
         RETURN;
     END IF;
+    -- Not now(): when events are sent again, only created_at tells in which order one statement wrote them.
     -- A primary key of a partitioned table has the columns that it is partitioned by.
     EXECUTE format('CREATE TABLE public.outbox (
         id             uuid        NOT NULL,
@@ -50,7 +51,7 @@ BEGIN
         event_type     text,
         payload        %s,
         headers        jsonb,
-        created_at     timestamptz NOT NULL DEFAULT now(),
+        created_at     timestamptz NOT NULL DEFAULT clock_timestamp(),
         CONSTRAINT outbox_pkey PRIMARY KEY %s', payload_type,
         CASE WHEN coalesce(partition_by, 'none') = 'none' THEN '(id))'
             ELSE '(id, created_at)) PARTITION BY RANGE (created_at)' END);

@@ -59,7 +59,7 @@ BEGIN
         RETURN;
     END IF;
     step := ('1 ' || settings.partition_by)::interval;
-    -- The one before, too: created_at is the start of a transaction. Where partition_by was changed, the first new one
+    -- The one before, too: created_at may be a transaction's start. Where partition_by was changed, the first new one
     -- begins where the last old one ends. One of now that is no part of the outbox any more is made anew: while the server's
     -- clock was ahead it was sealed, or somebody has dropped it.
     FOR starts, range_from, range_to IN

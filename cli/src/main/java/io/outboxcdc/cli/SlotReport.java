@@ -96,7 +96,7 @@ final class SlotReport {
         }
         if (!rehearsal.byCommit()) {
             line(
-                    "  Their order is that in which their transactions began: the server does not keep the times of commits"
+                    "  Their order is that of created_at: the server does not keep the times of commits"
                             + " (track_commit_timestamp). Events of one aggregate can change places where two transactions overlapped.");
         }
         if (!refused.isEmpty()) {

@@ -21,13 +21,13 @@ import java.util.List;
 public final class Redelivery {
 
     /** That in which the events of the table {@code again} are sent. */
-    static final String ORDER = "committed, nth, begun, place";
+    static final String ORDER = "committed, nth, written, place";
 
     private static final String LOCK_NOT_AVAILABLE = "55P03";
     private static final int TRIES = 12;
 
     /**
-     * The commit's time where the server keeps it, else {@code created_at}: that of the transaction's begin. A row that is older than its
+     * The commit's time where the server keeps it, else {@code created_at}: when the row was written. A row that is older than its
      * table comes from a dump, whose tables are filled in any order. Nobody alters the table's system columns, so they are as old as it.
      */
     private static final String COMMITTED = """
@@ -77,8 +77,8 @@ public final class Redelivery {
 
     /**
      * One statement for each event, since their numbers within the transaction (cmin) are the order in which they are sent
-     * yet another time. Rows of one statement share theirs. Among these the transaction's begin decides, which differs where a
-     * table was restored from a dump, and then the place in the table.
+     * yet another time. Rows of one statement share theirs. Among these {@code created_at} decides. The place in the table is
+     * the last resort: a later row can lie before an earlier one, in a gap.
      */
     private static final String WRITE = """
             DO $$
@@ -129,8 +129,8 @@ public final class Redelivery {
      *
      * @param events how many; those that are refused are not among them
      * @param repeats how many of them are known to be in Kafka, and follow a missing one of their aggregate
-     * @param byCommit whether in the order of their commits; else, since the server does not keep these, in that in which their
-     *     transactions began
+     * @param byCommit whether in the order of their commits; else, since the server does not keep these, in that of
+     *     {@code created_at}
      */
     public record Rehearsal(long events, long repeats, List<Refusal> refused, boolean byCommit) {}
 
@@ -258,7 +258,7 @@ public final class Redelivery {
         execute(
                 connection,
                 "CREATE TEMPORARY TABLE again ON COMMIT DROP AS SELECT " + names
-                        + ", created_at AS committed, created_at AS begun, 0::bigint AS nth, ctid AS place"
+                        + ", created_at AS committed, created_at AS written, 0::bigint AS nth, ctid AS place"
                         + " FROM public.outbox WITH NO DATA");
         for (String table : detached()) {
             copy(ofDetached, table, since);

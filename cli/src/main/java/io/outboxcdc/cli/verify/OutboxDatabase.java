@@ -204,7 +204,7 @@ final class OutboxDatabase implements AutoCloseable {
         options.since().ifPresent(since -> {
             conditions.add("created_at >= ?");
             if (order instanceof OrderSource.CommitTime) {
-                // The time of a row is that of its transaction's begin, and a run before its commit has not seen it.
+                // The time of a row lies before its commit, and a run in between has not seen it.
                 values.add(since.minus(LONGEST_TRANSACTION).atOffset(ZoneOffset.UTC));
                 conditions.add("(created_at >= ? OR pg_xact_commit_timestamp(xmin) >= ?)");
                 values.add(since.atOffset(ZoneOffset.UTC));

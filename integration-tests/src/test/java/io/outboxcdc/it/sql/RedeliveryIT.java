@@ -8,6 +8,8 @@ import io.outboxcdc.cli.slot.SlotDatabase;
 import io.outboxcdc.it.DocumentedSql;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -62,6 +64,50 @@ class RedeliveryIT extends EachPostgresVersion {
         assertThat(database.query("SELECT substring(encode(data, 'escape') FROM 'key-([0-9]+)') FROM " + CHANGES))
                 .containsExactlyElementsOf(
                         IntStream.range(100, 700).mapToObj(Integer::toString).toList());
+    }
+
+    /** A small row goes into the gap that a large one has left on an earlier page. */
+    @ParameterizedTest
+    @CsvSource({"none, off", "none, on", "day, off", "day, on"})
+    void thoseOfOneStatementKeepTheirOrderWhereverTheyLieInTheTable(String partitionBy, String commitTimes)
+            throws Exception {
+        TestDatabase shop = databases.create(
+                version,
+                Map.of("wal_level", "logical", "synchronous_commit", "on", "track_commit_timestamp", commitTimes));
+        Upkeep.of(shop, partitionBy);
+        shop.run("""
+                INSERT INTO outbox (id, aggregate_type, aggregate_id, payload)
+                SELECT gen_random_uuid(), 'order', '7', jsonb_build_array('key-' || n, repeat('x', n * n * 37 % 1800))
+                FROM generate_series(100, 399) AS n""");
+        List<String> written =
+                IntStream.range(100, 400).mapToObj(n -> "key-" + n).toList();
+        assertThat(shop.query("SELECT payload ->> 0 FROM outbox ORDER BY ctid")).isNotEqualTo(written);
+        shop.run("SELECT pg_drop_replication_slot('outbox')");
+
+        recover(shop, Instant.now().minus(Duration.ofHours(1)));
+
+        assertThat(shop.query("SELECT substring(encode(data, 'escape') FROM 'key-[0-9]+') FROM " + CHANGES))
+                .isEqualTo(written);
+    }
+
+    /** The aggregate's row lock orders the writes, not the begins. The server keeps no commit times. */
+    @Test
+    void thoseOfATransactionThatBeganFirstAndWroteLastComeLast() throws Exception {
+        database.apply();
+        try (Connection early = database.connect();
+                Statement statement = early.createStatement()) {
+            early.setAutoCommit(false);
+            statement.execute("SELECT 1");
+            database.run(event("1"));
+            statement.execute(event("2"));
+            early.commit();
+        }
+        database.run("SELECT pg_drop_replication_slot('outbox')");
+
+        recover(Duration.ofHours(1));
+
+        assertThat(database.query("SELECT substring(encode(data, 'escape') FROM 'key-([0-9])') FROM " + CHANGES))
+                .containsExactly("1", "2");
     }
 
     /** The transaction began before the time that the operator gives, and was committed after it. */

@@ -11,7 +11,7 @@ import java.util.List;
  * @param seq       its place in the order of the inserts
  * @param id        the event's id as text
  * @param attempts  how often publishing it has failed
- * @param createdAt when its transaction began
+ * @param createdAt when it was written
  * @param values    the columns that the router gets, in the order in which they are configured
  */
 public record EventRow(

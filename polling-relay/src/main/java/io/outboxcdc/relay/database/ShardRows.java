@@ -128,7 +128,7 @@ public final class ShardRows {
         }
     }
 
-    /** When the transaction of the first unpublished event began; empty when all are published. */
+    /** When the first unpublished event was written; empty when all are published. */
     public Optional<Instant> oldest() throws SQLException {
         try (PreparedStatement oldest = connection.prepareStatement(
                 "SELECT created_at FROM public.outbox WHERE %s ORDER BY seq LIMIT 1".formatted(ofShard))) {
