@@ -5,7 +5,6 @@ import io.outboxcdc.it.TestHome;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.StoredOffset;
 import io.outboxcdc.monitor.read.ConnectReader;
-import io.outboxcdc.monitor.read.ConnectTarget;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStart;
 import io.outboxcdc.stack.ConnectorStatus;
@@ -32,7 +31,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -206,14 +204,7 @@ final class FaultStack implements AutoCloseable {
      * offset has stayed where it belongs for a while: a worker that wakes up learns late that the task is not its own any more.
      */
     void mendAnOffsetThatWentBack() {
-        ConnectReader offsets = new ConnectReader(new ConnectTarget(
-                "stack",
-                stack().connectUrl(),
-                Optional.empty(),
-                Optional.empty(),
-                Set.of(OutboxPipeline.CONNECTOR),
-                Map.of(),
-                List.of()));
+        ConnectReader offsets = TrialMonitor.reader(stack().connectUrl());
         await().atMost(DEPLOYMENT).during(Duration.ofSeconds(10)).until(() -> {
             Lsn confirmed =
                     Lsn.parse(text("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = 'outbox'"));

@@ -6,11 +6,9 @@ import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.client.ledger.Verdict;
 import io.outboxcdc.it.TestHome;
-import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StackException;
 import io.outboxcdc.stack.StackProcess;
 import io.outboxcdc.stack.StackWorker;
 import org.awaitility.Awaitility;
@@ -54,6 +52,7 @@ final class Trial implements AutoCloseable {
     private long sequence;
     private int taskRestarts;
     private long nextLook = begin;
+    private boolean monitored;
 
     private Trial(LocalStack stack, String name, Profile profile, double transactionsPerSecond) throws SQLException {
         this.stack = stack;
@@ -114,6 +113,11 @@ final class Trial implements AutoCloseable {
     /** How much of what is committed has not arrived so far. */
     long outstanding() {
         return ledger.outstanding();
+    }
+
+    /** From now on the trial restarts no task, which would hide a monitor that does not. */
+    void leaveRestartsToTheMonitor() {
+        monitored = true;
     }
 
     /** A fault after which nothing is waited for. */
@@ -228,23 +232,21 @@ final class Trial implements AutoCloseable {
 
     /** What a watch would do, counted. Connect itself leaves a failed task as it is. */
     private void restartAFailedTask() {
-        if (System.nanoTime() - nextLook < 0) {
+        if (monitored || System.nanoTime() - nextLook < 0) {
             return;
         }
         nextLook = System.nanoTime() + BETWEEN_LOOKS.toNanos();
-        Optional<ConnectRest> connect = stack.workers().stream()
-                .filter(worker -> worker.process().isAlive())
-                .map(StackWorker::rest)
-                .filter(ConnectRest::isReady)
+        Optional<StackWorker> worker = stack.workers().stream()
+                .filter(each -> each.process().isAlive() && each.rest().isReady())
                 .findFirst();
-        Optional<ConnectorStatus> status = connect.flatMap(rest -> rest.status(OutboxPipeline.CONNECTOR));
+        Optional<ConnectorStatus> status = worker.flatMap(ready -> ready.rest().status(OutboxPipeline.CONNECTOR));
         if (status.isPresent() && status.get().hasFailed()) {
             System.out.println(name + ": " + status.get().tasks());
             nextLook = System.nanoTime() + BETWEEN_RESTARTS.toNanos();
             try {
-                connect.get().restart(OutboxPipeline.CONNECTOR);
+                TrialMonitor.reader(worker.get().url()).restart(OutboxPipeline.CONNECTOR);
                 taskRestarts++;
-            } catch (StackException e) {
+            } catch (IOException e) {
                 // The next look tries again.
                 System.out.println(name + ": " + e.getMessage());
             }

@@ -3,19 +3,39 @@ package io.outboxcdc.it.faults;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
+import io.outboxcdc.monitor.read.ConnectReader;
+import io.outboxcdc.monitor.read.ConnectTarget;
+import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** The slot monitor beside the pipeline of a trial. */
 final class TrialMonitor {
 
     private TrialMonitor() {}
+
+    /** The monitor's way to a worker, for a trial that plays its part. */
+    static ConnectReader reader(URI worker) {
+        return new ConnectReader(
+                new ConnectTarget(
+                        "stack",
+                        worker,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Set.of(OutboxPipeline.CONNECTOR),
+                        Map.of(),
+                        List.of()),
+                Duration.ofSeconds(10));
+    }
 
     /** It calls the database {@code shop} and the Connect cluster {@code main}; {@code more} are further lines of its file. */
     static SlotMonitor start(Path folder, PostgresAddress database, URI worker, String... more) throws Exception {

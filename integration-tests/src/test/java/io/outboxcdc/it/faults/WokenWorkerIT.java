@@ -8,13 +8,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * A worker wakes up just when its successor has died. What would break: it keeps its task, which Kafka has fenced, while the
- * status stays the successor's RUNNING, and nothing is ever delivered again.
+ * status stays the successor's RUNNING, and nothing is ever delivered again. As the former leader it also refuses to restart the connector.
  */
 @Tag("faults")
 class WokenWorkerIT {
@@ -28,6 +31,8 @@ class WokenWorkerIT {
         try (FaultStack stack = FaultStack.start(Profile.EXACTLY_ONCE, new StackSize(1, 2));
                 Trial trial = stack.trial("worker SIGCONT when its successor has died, with the monitor")) {
             StackWorker sleeper = stack.workerOfTheTask();
+            makeLeader(sleeper, stack, trial);
+            trial.leaveRestartsToTheMonitor();
             try (SlotMonitor monitor = monitor(stack.stack().postgres(), sleeper)) {
                 trial.fault(sleeper.process()::freeze);
                 trial.fault(() -> {
@@ -36,8 +41,25 @@ class WokenWorkerIT {
                 });
             }
 
+            assertThat(Files.readAllLines(sleeper.process().log()).stream()
+                            .filter(line -> line.contains("to config topic")))
+                    .as("refusals of the former leader")
+                    .isNotEmpty();
             assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
         }
+    }
+
+    /** The group keeps its leader for as long as that is a member, so it has to be the only one once. */
+    private static void makeLeader(StackWorker worker, FaultStack stack, Trial trial) {
+        StackWorker other = stack.stack().workers().stream()
+                .filter(each -> !each.url().equals(worker.url()))
+                .findFirst()
+                .orElseThrow();
+        other.process().stop();
+        other.process().start();
+        await().atMost(Duration.ofMinutes(3)).until(other.rest()::isReady);
+        trial.awaitFlowFromNowOn();
+        assertThat(stack.workerOfTheTask().url()).isEqualTo(worker.url());
     }
 
     private SlotMonitor monitor(PostgresAddress database, StackWorker worker) throws Exception {

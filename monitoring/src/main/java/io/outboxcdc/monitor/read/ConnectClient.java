@@ -98,8 +98,21 @@ final class ConnectClient {
             return new IOException("Kafka Connect at " + target.url()
                     + " is starting, or this is not its address (HTTP " + status + " for " + path + ")");
         }
-        return new IOException("Kafka Connect at " + target.url() + " refuses " + path + " (HTTP " + status + "): "
-                + reason.orElse("no reason given"));
+        String message = "Kafka Connect at " + target.url() + " refuses " + path + " (HTTP " + status + "): "
+                + reason.orElse("no reason given");
+        return reason.filter(text -> text.contains("to config topic")).isPresent()
+                ? new ConfigTopicRefusal(message)
+                : new IOException(message);
+    }
+
+    /** The leader may not write to its config topic. Only the words of {@code KafkaConfigBackingStore} tell this from other failures. */
+    static final class ConfigTopicRefusal extends IOException {
+
+        private static final long serialVersionUID = 1L;
+
+        ConfigTopicRefusal(String message) {
+            super(message);
+        }
     }
 
     private static Optional<String> reason(String body) {

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 
 import static io.outboxcdc.monitor.read.ConnectClient.segment;
@@ -74,12 +75,38 @@ public final class ConnectReader {
 
     /** Starts the connector's failed parts again. */
     public void restartFailed(String connector) throws IOException {
-        client.request("POST", "/connectors/" + segment(connector) + "/restart?includeTasks=true&onlyFailed=true");
+        restart(
+                connector,
+                "&onlyFailed=true",
+                task -> task.path("state").asText().equals("FAILED"));
     }
 
     /** Starts the connector and all its tasks again. */
     public void restart(String connector) throws IOException {
-        client.request("POST", "/connectors/" + segment(connector) + "/restart?includeTasks=true");
+        restart(connector, "", task -> true);
+    }
+
+    /**
+     * The request for a whole connector goes through the config topic, which a leader that has stood still cannot write to any more.
+     * That for one task does not; docs/decisions/0035.
+     */
+    private void restart(String connector, String options, Predicate<JsonNode> meant) throws IOException {
+        String path = "/connectors/" + segment(connector);
+        try {
+            client.request("POST", path + "/restart?includeTasks=true" + options);
+        } catch (ConnectClient.ConfigTopicRefusal refusal) {
+            List<JsonNode> tasks = client.get(path + "/status")
+                    .path("tasks")
+                    .valueStream()
+                    .filter(meant)
+                    .toList();
+            if (tasks.isEmpty()) {
+                throw refusal;
+            }
+            for (JsonNode task : tasks) {
+                client.request("POST", path + "/tasks/" + task.path("id").asInt() + "/restart");
+            }
+        }
     }
 
     /** Stops the connector; its offsets stay. */
