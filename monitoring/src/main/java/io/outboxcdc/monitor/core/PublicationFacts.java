@@ -109,12 +109,12 @@ public record PublicationFacts(
                     + " SET LOGGED. Then send again what is missing: outboxctl verify names it.";
         }
         String publication = Words.identifier(name);
-        return (rowFilter.isPresent()
-                        ? "Take the filter off in one transaction: ALTER PUBLICATION " + publication + " DROP TABLE "
-                                + table + "; ALTER PUBLICATION " + publication + " ADD TABLE " + table
-                                + "; then apply 30_publication.sql, and send again what it has kept out."
-                        : "Stop the connector, so that no new event overtakes those that were kept out. Apply 30_publication.sql."
-                                + " Then send again what is missing, by outboxctl slot recreate, and start the connector.")
+        String unfilter = rowFilter.isPresent()
+                ? " Take the filter off in one transaction: ALTER PUBLICATION %1$s DROP TABLE %2$s; ALTER PUBLICATION %1$s ADD TABLE %2$s."
+                        .formatted(publication, table)
+                : "";
+        return "Stop the connector, so that no new event overtakes those that were kept out." + unfilter
+                + " Apply 30_publication.sql. Then send again what is missing, by outboxctl slot recreate, and start the connector."
                 + " Never drop a publication that a slot reads.";
     }
 }

@@ -260,7 +260,10 @@ class StateDecisionTest {
     @Test
     void aRowFilterIsToBeTakenOffBeforeTheScriptIsApplied() {
         assertThat(DECISION.of(healthy().rowFilter("(id > 5)").build()).next())
-                .contains("DROP TABLE public.outbox; ALTER PUBLICATION outbox ADD TABLE public.outbox; then apply");
+                .containsSubsequence(
+                        "Stop the connector",
+                        "DROP TABLE public.outbox; ALTER PUBLICATION outbox ADD TABLE public.outbox.",
+                        "Apply 30_publication.sql");
     }
 
     static Stream<Arguments> lookAlikes() {
