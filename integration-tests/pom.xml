@@ -250,10 +250,10 @@
       <id>faults</id>
       <properties>
         <skipITs>false</skipITs>
-        <!-- First the trials of a rate or of a time to recover: beside another pipeline they would measure that one. -->
-        <it.groups>alone</it.groups>
+        <!-- also-faults: the quick ones, which mvn verify runs too. -->
+        <it.groups>(faults | also-faults) &amp; !alone</it.groups>
         <it.excluded.groups/>
-        <it.forks>1</it.forks>
+        <it.forks>2</it.forks>
         <failsafe.runOrder>alphabetical</failsafe.runOrder>
       </properties>
       <build>
@@ -289,16 +289,17 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution>
-                <id>side-by-side</id>
+                <!-- The trials of a rate or of a time to recover: beside another pipeline they would measure that one. -->
+                <id>alone</id>
                 <goals>
                   <goal>integration-test</goal>
                   <goal>verify</goal>
                 </goals>
                 <configuration>
-                  <groups>faults &amp; !alone</groups>
-                  <forkCount>2</forkCount>
-                  <reportNameSuffix>side-by-side</reportNameSuffix>
-                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-side-by-side.xml</summaryFile>
+                  <groups>alone</groups>
+                  <forkCount>1</forkCount>
+                  <reportNameSuffix>alone</reportNameSuffix>
+                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-alone.xml</summaryFile>
                 </configuration>
               </execution>
             </executions>

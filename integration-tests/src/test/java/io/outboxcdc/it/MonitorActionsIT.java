@@ -11,6 +11,7 @@ import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -256,6 +257,7 @@ class MonitorActionsIT {
     }
 
     @Test
+    @Tag("also-faults")
     void killedAndStartedAgainItGoesOnWithTheSameLagAndTellsNothingTwice() throws Exception {
         List<String> told = new CopyOnWriteArrayList<>();
         HttpServer webhook = webhook(told);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** The database's side of a test. */
-final class OutboxTable {
+public final class OutboxTable {
 
     private static final int ROWS_OF_A_TRANSACTION = 500;
 
@@ -23,7 +23,7 @@ final class OutboxTable {
 
     private final PostgresAddress database;
 
-    OutboxTable(PostgresAddress database) {
+    public OutboxTable(PostgresAddress database) {
         this.database = database;
     }
 
@@ -61,7 +61,7 @@ final class OutboxTable {
     }
 
     /** Makes of it a table that takes every row that its column types allow. */
-    void dropAllChecks() throws SQLException {
+    public void dropAllChecks() throws SQLException {
         try (Connection connection = database.connect();
                 Statement statement = connection.createStatement()) {
             List<String> drops = new ArrayList<>();

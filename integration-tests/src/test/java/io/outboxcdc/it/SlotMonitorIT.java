@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -362,6 +363,7 @@ class SlotMonitorIT {
 
     /** The slot is marked for failover, so the server sends nothing that this standby does not have. */
     @Test
+    @Tag("also-faults")
     void aStandbyThatIsAwayIsTheCauseAndNotTheConnector() throws SQLException {
         watched.execute("SELECT pg_create_physical_replication_slot('standby', true)");
         watched.execute("ALTER SYSTEM SET synchronized_standby_slots = 'standby'");
@@ -443,6 +445,7 @@ class SlotMonitorIT {
     }
 
     @Test
+    @Tag("also-faults")
     void aLongTransactionIsNamedInPlaceOfTheConnector(@TempDir Path own) throws Exception {
         try (SlotMonitor monitor = usualMonitor(own, "state.writer.age=1s", "state.held.by.transaction.size=2MB");
                 Connection writer = watched.pipeline().stack().postgres().connect();
@@ -467,6 +470,7 @@ class SlotMonitorIT {
     }
 
     @Test
+    @Tag("also-faults")
     void aQuietOutboxBesideABusyTableWithoutHeartbeatsIsExplained() throws SQLException {
         ObjectNode good = watched.connectorConfig();
         ObjectNode without = good.deepCopy();
@@ -482,6 +486,7 @@ class SlotMonitorIT {
     }
 
     @Test
+    @Tag("also-faults")
     void aSlotThatWasAdvancedAndAnOffsetAheadAreToldApart() throws SQLException {
         watched.connect().stop(OutboxPipeline.CONNECTOR);
         try {

@@ -20,6 +20,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +126,7 @@ class VerifyIT {
     }
 
     @Test
+    @Tag("also-faults")
     void rowsThatAToleranceOfErrorsSkipsAreLostByTheirIds() throws Exception {
         stopConnector();
         deploy(Map.of("errors.tolerance", "all", "transforms.outbox.on.invalid.event", "fail"));
@@ -143,6 +145,7 @@ class VerifyIT {
     }
 
     @Test
+    @Tag("also-faults")
     void rowsThatASlotAdvancedByHandSkipsAreLostByTheirIds() throws Exception {
         insertAndAwait(OutboxRow.of("advanced"));
         List<String> skipped = insertBehindTheSlot("advanced", 3);

@@ -36,7 +36,12 @@ record Outcome(
 
     /** The same, but for the few events that Debezium may repeat when it was stopped among transactions that overlap. */
     boolean keepsThePromiseButForOverlaps() {
-        return hasAllInOrder()
+        return keepsThePromiseBesideDeadLetters(0);
+    }
+
+    /** The same, where just so many rows cannot be published. */
+    boolean keepsThePromiseBesideDeadLetters(long deadLetters) {
+        return hasAllInOrderBut(deadLetters)
                 && verdict.duplicated() <= profile.duplicatesAllowed(faults, deliveredPerSecond) + faults * OVERLAPPING;
     }
 
@@ -47,9 +52,13 @@ record Outcome(
 
     /** Nothing lost, nothing out of order, whatever was repeated. */
     boolean hasAllInOrder() {
+        return hasAllInOrderBut(0);
+    }
+
+    private boolean hasAllInOrderBut(long deadLetters) {
         return verdict.lost() == 0
                 && verdict.outOfOrder() == 0
-                && verdict.deadLettered() == 0
+                && verdict.deadLettered() == deadLetters
                 && verdict.phantoms() == 0;
     }
 }

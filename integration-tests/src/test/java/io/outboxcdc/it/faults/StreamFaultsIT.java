@@ -1,16 +1,19 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.client.ledger.Aggregate;
+import io.outboxcdc.it.OutboxTable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
 import java.io.StringReader;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -58,7 +61,7 @@ class StreamFaultsIT extends PipelineTrials {
         }
     }
 
-    /** The rows of a COPY share a position in the WAL. */
+    /** The rows of a COPY share a position in the WAL, provided that they bring their {@code created_at} along. */
     @Test
     void aCopyIsWholeAfterAKillInItsMiddle() throws Exception {
         try (Trial trial = stack.trialWithoutLoad("COPY with a worker SIGKILL")) {
@@ -149,6 +152,75 @@ class StreamFaultsIT extends PipelineTrials {
         }
     }
 
+    @Test
+    void oversizedAndPoisonRowsAreDeadLettersAfterAKillAndTheRestFlows() throws Exception {
+        new OutboxTable(stack.stack().postgres()).dropAllChecks();
+        List<String> poison = List.of(
+                "'order', 'a0', to_jsonb(repeat('x', 1100000))",
+                "'order', NULL, '{}'",
+                "'order', 'a0', NULL",
+                "'no topic', 'a0', '{}'");
+        int rounds = 2;
+        try (Trial trial = stack.trial("oversized and poison rows under load, SIGKILL")) {
+            for (int round = 0; round < rounds; round++) {
+                for (String row : poison) {
+                    String id = stack.text("INSERT INTO public.outbox (id, aggregate_type, aggregate_id, payload)"
+                            + " VALUES (gen_random_uuid(), " + row + ") RETURNING id");
+                    trial.committed(new Aggregate("poison", id), List.of(UUID.fromString(id)));
+                }
+                trial.fault(() -> FaultStack.killAndStart(stack.worker()));
+            }
+
+            assertThat(trial.finish())
+                    .matches(outcome -> outcome.keepsThePromiseBesideDeadLetters((long) rounds * poison.size()));
+        }
+    }
+
+    /** A message has the position of its end, which is also that of the row behind it. */
+    @Test
+    void rowsAndTransactionalMessagesByTurnsAreWholeAfterAKill() throws Exception {
+        stack.deployAnew(Map.of("message.prefix.include.list", "outbox", "transforms.outbox.message.prefix", "outbox"));
+        try (Trial trial = stack.trialWithoutLoad("rows and transactional messages by turns, SIGKILL")) {
+            for (int round = 0; round < 2; round++) {
+                trial.committed(BULK, writeRowsAndMessages(60_000));
+                awaitOutstandingBelow(trial, 57_000);
+                trial.hurt(() -> FaultStack.killAndStart(stack.worker()));
+            }
+
+            assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
+        } finally {
+            stack.deployAnew(Map.of());
+        }
+    }
+
+    private List<UUID> writeRowsAndMessages(int events) throws Exception {
+        List<UUID> ids = new ArrayList<>();
+        try (Connection connection = stack.open();
+                Statement statement = connection.createStatement()) {
+            statement.execute("""
+                    CREATE FUNCTION pg_temp.write(as_row bool) RETURNS uuid LANGUAGE plpgsql AS $$
+                    DECLARE
+                        event constant uuid := gen_random_uuid();
+                    BEGIN
+                        IF as_row THEN
+                            INSERT INTO public.outbox (id, aggregate_type, aggregate_id, payload) VALUES (event, 'bulk', 'c', '{}');
+                        ELSE
+                            PERFORM pg_logical_emit_message(true, 'outbox',
+                                json_build_object('id', event, 'aggregate_type', 'bulk', 'aggregate_id', 'c', 'payload', 1)::text);
+                        END IF;
+                        RETURN event;
+                    END
+                    $$""");
+            try (ResultSet written = statement.executeQuery(
+                    "SELECT pg_temp.write(n % 2 = 0) FROM generate_series(1, " + events + ") AS n")) {
+                while (written.next()) {
+                    ids.add(written.getObject(1, UUID.class));
+                }
+            }
+            return commit(connection, ids);
+        }
+    }
+
     /** Fails when everything has arrived before: the fault would then meet nothing. */
     private static void awaitOutstandingBelow(Trial trial, long rows) {
         trial.awaitOutstandingBelow(rows);
@@ -162,14 +234,14 @@ class StreamFaultsIT extends PipelineTrials {
 
     private List<UUID> copy(List<UUID> ids) throws Exception {
         String rows = IntStream.range(0, ids.size())
-                .mapToObj(n -> "%s\tbulk\tc\tChanged\t{\"n\": %d}\n".formatted(ids.get(n), n))
+                .mapToObj(n -> "%s\tbulk\tc\tChanged\t{\"n\": %d}\tnow\n".formatted(ids.get(n), n))
                 .collect(Collectors.joining());
         try (Connection connection = stack.open()) {
             connection
                     .unwrap(PGConnection.class)
                     .getCopyAPI()
                     .copyIn(
-                            "COPY public.outbox (id, aggregate_type, aggregate_id, event_type, payload) FROM STDIN",
+                            "COPY public.outbox (id, aggregate_type, aggregate_id, event_type, payload, created_at) FROM STDIN",
                             new StringReader(rows));
             connection.commit();
         }
