@@ -95,9 +95,9 @@ final class SlotReport {
                             + " any more. That one comes late, and these are repeated behind it, so that the newest comes last.");
         }
         if (!rehearsal.byCommit()) {
-            line(
-                    "  Their order is that of created_at: the server does not keep the times of commits"
-                            + " (track_commit_timestamp). Events of one aggregate can change places where two transactions overlapped.");
+            line("  Their order is that of created_at: the server does not keep the times of commits"
+                    + " (track_commit_timestamp). That is the order of an aggregate whose writers lock it first, where the column"
+                    + " defaults to clock_timestamp().");
         }
         if (!refused.isEmpty()) {
             line("  Cannot send " + refused.size()
@@ -176,7 +176,8 @@ final class SlotReport {
                                     + ", step 6), then DELETE FROM outbox_slot WHERE slot_name = '" + name
                                     + "', apply 50_grants.sql, start the connector."
                             : "start the connector. Then outboxctl verify says whether any event is still missing; where some"
-                                    + " were repeated, give it --at-least-once.");
+                                    + " were repeated, give it --at-least-once. An alert OutboxOffsetGap that ends about a minute after"
+                                    + " the start asks for nothing more.");
         }
         return Optional.of(
                 loss.isNone()

@@ -60,7 +60,7 @@ final class SlotDetails {
         return switch (rule) {
             case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, OFFSET_AHEAD, PUBLICATION_BROKEN ->
                 "Events may be missing, also some from before this alert began: run outboxctl verify without a time, and send again what it"
-                        + " counts as lost. What was sent again counts as duplicated, unless you add --at-least-once.\n";
+                        + " counts as lost. Where events were repeated, give it --at-least-once.\n";
             default -> "";
         };
     }

@@ -20,8 +20,12 @@ import java.util.List;
  */
 public final class Redelivery {
 
-    /** That in which the events of the table {@code again} are sent. */
-    static final String ORDER = "committed, nth, written, place";
+    /**
+     * That in which the events of the table {@code again} are sent. The number of the command (cmin) only decides among equal times: a DELETE
+     * that is rolled back overwrites it, and a function that an INSERT calls writes first with a higher one. The place in the table is the
+     * last resort: a later row can lie before an earlier one, in a gap.
+     */
+    static final String ORDER = "committed, written, nth, place";
 
     private static final String LOCK_NOT_AVAILABLE = "55P03";
     private static final int TRIES = 12;
@@ -49,9 +53,10 @@ public final class Redelivery {
             WHERE dropped_at IS NULL AND to_regclass(format('public.%I', partition_name)) IS NOT NULL
                 AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhparent = 'public.outbox'::regclass
                     AND inhrelid = to_regclass(format('public.%I', partition_name)) AND NOT inhdetachpending)
+            ORDER BY range_from DESC
             """;
 
-    /** What was sent again before can be there twice: where it was, and where it was written to. */
+    /** What was sent again before can be there twice: where it was, and where it was written to. The newest is read first. */
     private static final String ONCE = " AND NOT EXISTS (SELECT FROM again WHERE again.id = event.id)";
 
     /**
@@ -76,10 +81,16 @@ public final class Redelivery {
             $$""";
 
     /**
-     * One statement for each event, since their numbers within the transaction (cmin) are the order in which they are sent
-     * yet another time. Rows of one statement share theirs. Among these {@code created_at} decides. The place in the table is
-     * the last resort: a later row can lie before an earlier one, in a gap.
+     * What is sent again shares one commit, so {@code created_at} has to tell its order the next time: no event keeps a time before that of an
+     * earlier one of its aggregate. One that lies ahead is not handed on, since upkeep would keep all rows that have it.
      */
+    private static final String KEEP_TIMES_IN_ORDER = """
+            UPDATE again SET created_at = earlier.latest
+            FROM (SELECT ctid AS at, max(created_at) FILTER (WHERE created_at <= statement_timestamp())
+                    OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY %s) AS latest FROM again) AS earlier
+            WHERE again.ctid = earlier.at AND again.created_at < earlier.latest""".formatted(ORDER);
+
+    /** One statement for each event, so that their numbers tell the order among equal times. */
     private static final String WRITE = """
             DO $$
             DECLARE
@@ -219,6 +230,7 @@ public final class Redelivery {
     private long write(Instant since) throws SQLException {
         Columns columns = gather(since);
         execute(connection, "DELETE FROM public.outbox WHERE id IN (SELECT id FROM again)");
+        execute(connection, KEEP_TIMES_IN_ORDER);
         execute(connection, WRITE.formatted(ORDER, columns.names(), columns.ofEvent()));
         return gathered();
     }
@@ -260,10 +272,10 @@ public final class Redelivery {
                 "CREATE TEMPORARY TABLE again ON COMMIT DROP AS SELECT " + names
                         + ", created_at AS committed, created_at AS written, 0::bigint AS nth, ctid AS place"
                         + " FROM public.outbox WITH NO DATA");
+        copy(ofAttached, "public.outbox", since);
         for (String table : detached()) {
             copy(ofDetached, table, since);
         }
-        copy(ofAttached, "public.outbox", since);
         if (leavesOutArrived) {
             ArrivedIds.leaveOut(connection);
         }

@@ -6,6 +6,7 @@ import io.outboxcdc.cli.slot.Redelivery;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.SlotDatabase;
 import io.outboxcdc.it.DocumentedSql;
+import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,9 +72,7 @@ class RedeliveryIT extends EachPostgresVersion {
     @CsvSource({"none, off", "none, on", "day, off", "day, on"})
     void thoseOfOneStatementKeepTheirOrderWhereverTheyLieInTheTable(String partitionBy, String commitTimes)
             throws Exception {
-        TestDatabase shop = databases.create(
-                version,
-                Map.of("wal_level", "logical", "synchronous_commit", "on", "track_commit_timestamp", commitTimes));
+        TestDatabase shop = withCommitTimes(commitTimes);
         Upkeep.of(shop, partitionBy);
         shop.run("""
                 INSERT INTO outbox (id, aggregate_type, aggregate_id, payload)
@@ -86,8 +85,51 @@ class RedeliveryIT extends EachPostgresVersion {
 
         recover(shop, Instant.now().minus(Duration.ofHours(1)));
 
-        assertThat(shop.query("SELECT substring(encode(data, 'escape') FROM 'key-[0-9]+') FROM " + CHANGES))
-                .isEqualTo(written);
+        assertThat(sent(shop)).isEqualTo(written);
+    }
+
+    /** A DELETE that is rolled back is what an interrupted attempt leaves behind. */
+    @Test
+    void theyKeepTheirOrderWhateverTheNumbersOfTheirCommandsSay() throws Exception {
+        TestDatabase shop = withCommitTimes("on");
+        shop.apply();
+        shop.run(
+                "CREATE FUNCTION inner_event() RETURNS text LANGUAGE sql AS $$" + event("3") + "; SELECT 'key-4'$$",
+                "BEGIN",
+                event("1"),
+                event("2"),
+                Events.insertWith("aggregate_id", "inner_event()"),
+                event("5"),
+                "COMMIT");
+        shop.run("BEGIN", "DELETE FROM outbox WHERE aggregate_id = 'key-5'", "ROLLBACK");
+        shop.run("SELECT pg_drop_replication_slot('outbox')");
+
+        recover(shop, Instant.now().minus(Duration.ofHours(1)));
+
+        assertThat(sent(shop)).containsExactly("key-1", "key-2", "key-3", "key-4", "key-5");
+    }
+
+    /** The first two get a new time, and their partitions go one after the other. */
+    @ParameterizedTest
+    @CsvSource({"off", "on"})
+    void anAggregateThatReachesIntoFormerPartitionsKeepsItsOrderEachTime(String commitTimes) throws Exception {
+        TestDatabase shop = withCommitTimes(commitTimes);
+        Upkeep upkeep = Upkeep.of(shop, "day");
+        String oldest = upkeep.pastPartition(30);
+        upkeep.pastPartition(29);
+        shop.run(
+                Upkeep.insertFrom(30).replace("'{}'", "'\"key-1\"'"),
+                Upkeep.insertFrom(29).replace("'{}'", "'\"key-2\"'"),
+                "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload)"
+                        + " VALUES (gen_random_uuid(), 'Order', '7', '\"key-3\"')");
+        upkeep.round();
+
+        for (int time = 0; time < 2; time++) {
+            recover(shop, Instant.now().minus(Duration.ofDays(40)));
+
+            assertThat(sent(shop)).containsExactly("key-1", "key-2", "key-3");
+            shop.run("DROP TABLE IF EXISTS " + oldest);
+        }
     }
 
     /** The aggregate's row lock orders the writes, not the begins. The server keeps no commit times. */
@@ -125,8 +167,7 @@ class RedeliveryIT extends EachPostgresVersion {
     /** What would break: pg_restore fills several tables at once, and the order in which it ends them becomes that of the events. */
     @Test
     void thoseOfADumpKeepTheirOrderWhicheverPartitionWasRestoredFirst() throws Exception {
-        TestDatabase shop = databases.create(
-                version, Map.of("wal_level", "logical", "synchronous_commit", "on", "track_commit_timestamp", "on"));
+        TestDatabase shop = withCommitTimes("on");
         Upkeep upkeep = Upkeep.of(shop, "day");
         upkeep.pastPartition(30);
         upkeep.pastPartition(29);
@@ -236,15 +277,27 @@ class RedeliveryIT extends EachPostgresVersion {
         }
         database.run(event("4"), event("5"));
         upkeep.interruptDetach("outbox_past_29");
-        database.run("SELECT pg_drop_replication_slot('outbox')", "DELETE FROM outbox_slot");
-        database.apply(ScriptFolder.only(slot, "40_slot.sql"));
+        OutboxSql newSlot = ScriptFolder.only(slot, "40_slot.sql");
 
-        database.run(DocumentedSql.in(TestDatabase.SCRIPTS.resolve("README.md"), "When a slot is lost or gone")
-                .get(0)
-                .replace("2026-01-31 12:00+00", "2020-01-01"));
+        for (int time = 0; time < 2; time++) {
+            database.run("SELECT pg_drop_replication_slot('outbox')", "DELETE FROM outbox_slot");
+            database.apply(newSlot);
+            database.run(DocumentedSql.in(TestDatabase.SCRIPTS.resolve("README.md"), "When a slot is lost or gone")
+                    .get(0)
+                    .replace("2026-01-31 12:00+00", "2020-01-01"));
 
-        assertThat(database.query("SELECT substring(encode(data, 'escape') FROM 'key-([0-9])') FROM " + CHANGES))
-                .containsExactly("1", "2", "3", "4", "5");
+            assertThat(sent(database)).containsExactly("key-1", "key-2", "key-3", "key-4", "key-5");
+        }
+    }
+
+    private TestDatabase withCommitTimes(String setting) throws SQLException {
+        return databases.create(
+                version, Map.of("wal_level", "logical", "synchronous_commit", "on", "track_commit_timestamp", setting));
+    }
+
+    /** The marks of the events in the slot, in its order. */
+    private static List<String> sent(TestDatabase database) throws SQLException {
+        return database.query("SELECT substring(encode(data, 'escape') FROM 'key-[0-9]+') FROM " + CHANGES);
     }
 
     private static String event(String key) {
