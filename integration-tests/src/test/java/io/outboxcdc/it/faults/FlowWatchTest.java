@@ -1,0 +1,39 @@
+package io.outboxcdc.it.faults;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: a trial that takes a fault for overcome, by an event of the one before, and prints too short a time. */
+class FlowWatchTest {
+
+    @Test
+    void anEventThatArrivesJustWhenTheNextFaultBeginsIsNoRecoveryFromIt() {
+        FlowWatch flow = new FlowWatch();
+        UUID id = UUID.randomUUID();
+        AtomicBoolean over = new AtomicBoolean();
+        CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> {
+            while (!over.get()) {
+                flow.arrived(id);
+            }
+        });
+
+        try {
+            for (int fault = 0; fault < 200_000; fault++) {
+                flow.faultIsOver();
+                flow.commitIsSent(List.of(id));
+                flow.faultBegins();
+
+                assertThat(flow.recovery()).isEmpty();
+            }
+        } finally {
+            over.set(true);
+            reader.join();
+        }
+    }
+}
