@@ -1,4 +1,4 @@
--- 30  The publication. PostgreSQL 14 to 18. May be applied again at any time.
+-- 30  The publication and its guard. PostgreSQL 14 to 18. May be applied again at any time.
 --
 -- It publishes the inserts of public.outbox and nothing else, through the partition root: without that a partitioned
 -- outbox publishes under the names of its partitions, which the connector filters out, and no error shows.
@@ -8,6 +8,8 @@
 --
 -- The publication comes before the slot: decoding looks it up as it was when a row was written, so a slot older than
 -- its publication is stuck. For the same reason it is altered here, never dropped and made anew.
+-- An event trigger refuses the drop to others too: 18 skips what is written without a publication, and no error shows.
+-- A role that may not make event triggers gets a warning in its place.
 --
 -- Settings (SET before this script, or see README.md):
 --   outbox.publication_name    outbox (default)
@@ -109,5 +111,63 @@ BEGIN
     END IF;
 END
 $publication$;
+
+-- The function runs with the rights of whoever drops any publication. So it reads nothing that takes a right, and it stays
+-- with the role that may make event triggers: as its owner, outbox_owner could have a superuser run what it likes.
+DO $guard$
+DECLARE
+    source constant text := $source$
+DECLARE
+    publication text;
+    slots text;
+BEGIN
+    -- Both, since DROP OWNED also takes a table out of a publication that stays.
+    SELECT dropped.object_name INTO publication
+    FROM pg_event_trigger_dropped_objects() dropped
+    JOIN pg_event_trigger_dropped_objects() member ON member.address_args = dropped.address_names
+    WHERE dropped.object_type = 'publication'
+      AND member.object_type = 'publication relation' AND member.address_names = ARRAY['public', 'outbox'];
+    IF NOT FOUND OR lower(current_setting('outbox.allow_publication_drop', true)) = 'on' THEN
+        RETURN;
+    END IF;
+    -- The server does not know which publication a slot reads: its reader names it at each start.
+    SELECT string_agg(slot_name, ', ' ORDER BY slot_name) INTO slots
+    FROM pg_replication_slots WHERE database = current_database() AND plugin = 'pgoutput';
+    IF slots IS NOT NULL THEN
+        RAISE EXCEPTION 'publication % publishes public.outbox, and a slot may read it: %', publication, slots
+            USING ERRCODE = 'object_in_use',
+                  DETAIL = 'Events that are written without it are not delivered, also when it is made anew.',
+                  HINT = 'Change it by ALTER PUBLICATION. To give the pipeline up, drop the slot first. '
+                      'To drop it anyway: SET outbox.allow_publication_drop = on.';
+    END IF;
+END
+$source$;
+    guard constant regprocedure := to_regprocedure('public.outbox_guard_publication()');
+BEGIN
+    IF EXISTS (SELECT FROM pg_event_trigger t JOIN pg_proc f ON f.oid = t.evtfoid
+            WHERE f.oid = guard AND f.prosrc = source AND f.proowner = t.evtowner AND t.evtenabled = 'A') THEN
+        RETURN;
+    END IF;
+    -- Not replaced: that would leave a function which somebody else has put there to its owner.
+    IF guard IS NOT NULL THEN
+        IF EXISTS (SELECT FROM pg_event_trigger WHERE evtname = 'outbox_guard_publication') THEN
+            DROP EVENT TRIGGER outbox_guard_publication;
+        END IF;
+        DROP FUNCTION public.outbox_guard_publication();
+    END IF;
+    EXECUTE format('CREATE FUNCTION public.outbox_guard_publication() RETURNS event_trigger LANGUAGE plpgsql '
+        'SET search_path = pg_catalog, pg_temp AS %L', source);
+    CREATE EVENT TRIGGER outbox_guard_publication ON sql_drop WHEN TAG IN ('DROP PUBLICATION', 'DROP OWNED')
+        EXECUTE FUNCTION public.outbox_guard_publication();
+    -- Tools that load data set session_replication_role, which silences other triggers.
+    ALTER EVENT TRIGGER outbox_guard_publication ENABLE ALWAYS;
+-- Tried, not asked of pg_roles: services let administrators who are no superusers make event triggers.
+EXCEPTION WHEN insufficient_privilege THEN
+    RAISE WARNING 'event trigger outbox_guard_publication, which refuses to drop the publication of the outbox, is missing, '
+        'disabled or out of date, and role % may not make it. Let a superuser, or the administrator of the service, apply '
+        '30_publication.sql with the same settings.', current_user
+        USING DETAIL = SQLERRM;
+END
+$guard$;
 
 RESET search_path;

@@ -2,6 +2,7 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.client.ledger.Verdict;
 import io.outboxcdc.it.sql.PostgresVersion;
+import io.outboxcdc.it.sql.PublicationGuard;
 import io.outboxcdc.it.sql.ScriptFolder;
 import io.outboxcdc.it.sql.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;
@@ -16,15 +17,17 @@ import java.nio.file.Path;
 import java.sql.Connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
- * The steps of docs/how-to/restore-a-publication.md. What would break: rows that are skipped in silence, or a slot that stands
- * still for ever.
+ * The guard of the publication, and the steps of docs/how-to/restore-a-publication.md for when somebody has got round it. What would
+ * break: rows that are skipped in silence, or a slot that stands still for ever.
  */
 @Tag("faults")
 class PublicationLossIT {
 
-    private static final String NOT_STOPPED = "publication dropped and made anew while the connector runs";
+    private static final String NOT_STOPPED =
+            "publication dropped past its guard and made anew while the connector runs";
     private static final int TRANSACTIONS = 5;
     private static final int SKIPPED = TRANSACTIONS * 4;
 
@@ -32,14 +35,32 @@ class PublicationLossIT {
     private Path folder;
 
     @ParameterizedTest
+    @EnumSource(Profile.class)
+    void aDropIsRefusedAndEachEventComesOnceAndInOrder(Profile profile) throws Exception {
+        try (TestServer server = TestServer.start(PostgresVersion.PG18, folder.resolve("server"));
+                FaultStack stack = FaultStack.startOn(server.address(), profile);
+                Trial trial = stack.trialWithoutLoad("drop of the publication tried while the connector runs, PG18")) {
+            FaultStack.write(server.address(), trial, TRANSACTIONS);
+            stack.awaitConfirmed();
+
+            trial.hurt(() -> assertThatThrownBy(() -> server.run("DROP PUBLICATION outbox"))
+                    .hasMessageContaining("publication outbox publishes public.outbox"));
+            FaultStack.write(server.address(), trial, TRANSACTIONS);
+
+            assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"PG17, EXACTLY_ONCE", "PG17, AT_LEAST_ONCE", "PG18, EXACTLY_ONCE", "PG18, AT_LEAST_ONCE"})
     void whatWasWrittenWithoutAPublicationIsThereOnceAndInOrderAfterTheSteps(PostgresVersion version, Profile profile)
             throws Exception {
-        Outcome outcome = undergo("publication dropped, then the documented way", version, profile, (stack, trial) -> {
-            stack.stack().connect().stop(OutboxPipeline.CONNECTOR);
-            stack.awaitNoReader();
-            publishAndWrite(stack, trial);
-        });
+        Outcome outcome = undergo(
+                "publication dropped past its guard, then the documented way", version, profile, (stack, trial) -> {
+                    stack.stack().connect().stop(OutboxPipeline.CONNECTOR);
+                    stack.awaitNoReader();
+                    publishAndWrite(stack, trial);
+                });
 
         assertThat(outcome).matches(Outcome::hasEachOnceInOrder);
     }
@@ -78,7 +99,7 @@ class PublicationLossIT {
             String since = SlotRecovery.now(stack);
             FaultStack.write(server.address(), trial, TRANSACTIONS);
             stack.awaitConfirmed();
-            trial.hurt(() -> server.run("DROP PUBLICATION outbox"));
+            trial.hurt(() -> server.run(PublicationGuard.dropAnyway("outbox")));
             FaultStack.write(server.address(), trial, TRANSACTIONS);
 
             reaction.happen(stack, trial);

@@ -145,7 +145,8 @@ class LeastPrivilegeIT extends EachPostgresVersion {
         assertThat(database.query("SELECT relname FROM pg_class WHERE relname LIKE 'outbox%'"
                         + " AND relowner <> 'outbox_owner'::regrole UNION ALL SELECT proname FROM pg_proc"
                         + " WHERE proname LIKE 'outbox%' AND proowner <> 'outbox_owner'::regrole"))
-                .isEmpty();
+                .as("what superusers run when they drop a publication is not the owner's to change")
+                .containsExactly("outbox_guard_publication");
     }
 
     @Test

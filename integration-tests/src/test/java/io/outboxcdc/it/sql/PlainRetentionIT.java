@@ -176,7 +176,7 @@ class PlainRetentionIT extends EachPostgresVersion {
     @Test
     void whatWasWrittenWithoutAPublicationStays() throws Exception {
         upkeep.round();
-        database.run("DROP PUBLICATION outbox", OLD);
+        database.run(PublicationGuard.dropAnyway("outbox"), OLD);
         database.apply();
 
         assertThat(upkeep.round())
@@ -202,7 +202,7 @@ class PlainRetentionIT extends EachPostgresVersion {
     @Test
     void aPublicationThatWasMadeAnewIsKnownWithoutTheServersCounts() throws Exception {
         upkeep.round();
-        database.run("DROP PUBLICATION outbox", OLD, "SELECT pg_stat_reset_shared('wal')");
+        database.run(PublicationGuard.dropAnyway("outbox"), OLD, "SELECT pg_stat_reset_shared('wal')");
         database.apply();
         upkeep.round();
 

@@ -1,10 +1,11 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.it.DocumentedBlocks;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Test;
 
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +20,12 @@ class PublicationIT extends EachPostgresVersion {
 
     private static final String LEAN = "id,aggregate_type,aggregate_id,event_type,payload,headers";
 
+    private static final String PUBLICATIONS = "SELECT pubname FROM pg_publication";
+
+    private static final String GUARD = "SELECT t::text FROM pg_event_trigger t";
+
+    private static final String REFUSED = "publication outbox publishes public.outbox, and a slot may read it: outbox";
+
     @Test
     void itPublishesInsertsOfTheOutboxThroughTheRoot() throws SQLException {
         database.apply();
@@ -30,21 +37,112 @@ class PublicationIT extends EachPostgresVersion {
     }
 
     @Test
-    void theDocumentedGuardLetsNobodyDropAPublicationThatASlotReads() throws SQLException {
-        database.apply();
-        database.run(DocumentedBlocks.of("docs/how-to/restore-a-publication.md", "sql")
-                .get(0));
-        try {
-            assertThatThrownBy(() -> database.run("DROP PUBLICATION outbox"))
-                    .hasMessageContaining("publication outbox is read by slot outbox");
-            database.run("CREATE PUBLICATION another", "DROP PUBLICATION another", Events.INSERT);
-            database.apply();
-            assertThat(database.insertsInSlot()).isOne();
+    void neitherItsOwnerNorASuperuserCanDropIt() throws SQLException {
+        applyAndHandToInstaller();
 
-            database.run("DELETE FROM outbox_slot", "DROP PUBLICATION outbox");
-        } finally {
-            database.run("DROP EVENT TRIGGER outbox_guard_publication");
+        for (String role : List.of("installer", "postgres")) {
+            for (String drop : List.of("DROP PUBLICATION outbox", "DROP OWNED BY installer")) {
+                assertThatThrownBy(() -> database.runAs(role, drop))
+                        .as("%s as %s", drop, role)
+                        .hasMessageContaining(REFUSED)
+                        .hasMessageContaining("SET outbox.allow_publication_drop = on");
+            }
         }
+        assertThatThrownBy(() ->
+                        database.runAs("postgres", "SET session_replication_role = replica", "DROP PUBLICATION outbox"))
+                .hasMessageContaining(REFUSED);
+
+        database.run(Events.INSERT);
+        assertThat(database.insertsInSlot()).isOne();
+    }
+
+    @Test
+    void aRoleWithoutRightsOnTheOutboxDropsItsOwnPublications() throws SQLException {
+        database.apply();
+        database.run("CREATE ROLE shop LOGIN", "GRANT CREATE ON DATABASE " + database.name() + " TO shop");
+
+        database.runAs(
+                "shop",
+                "CREATE SCHEMA shop",
+                "CREATE TABLE shop.outbox ()",
+                "CREATE PUBLICATION one FOR TABLE shop.outbox",
+                "CREATE PUBLICATION two FOR TABLE shop.outbox",
+                "DROP PUBLICATION one",
+                "DROP OWNED BY shop");
+
+        assertThat(database.query(PUBLICATIONS)).containsExactly("outbox");
+    }
+
+    @Test
+    void itsOwnerDropsItInTheWayThatTheHintNames() throws SQLException {
+        applyAndHandToInstaller();
+
+        database.runAs("installer", PublicationGuard.dropAnyway("outbox"));
+
+        assertThat(database.query(PUBLICATIONS)).isEmpty();
+    }
+
+    @Test
+    void itCanBeDroppedOnceTheSlotIsGone() throws SQLException {
+        database.apply();
+
+        database.run("SELECT pg_drop_replication_slot('outbox')", "DROP PUBLICATION outbox");
+
+        assertThat(database.query(PUBLICATIONS)).isEmpty();
+    }
+
+    @Test
+    void applyingAgainLeavesTheGuardAsItIsWithoutAWord() throws SQLException {
+        applyAndHandToInstaller();
+        String guard = database.one(GUARD);
+
+        assertThat(noticesOfThePublicationScript("postgres")).isEmpty();
+        assertThat(noticesOfThePublicationScript("installer")).isEmpty();
+
+        assertThat(database.one(GUARD)).isEqualTo(guard);
+    }
+
+    @Test
+    void whoMayNotMakeTheGuardIsToldWhomToAskAndLeavesNoPartOfIt() throws SQLException {
+        applyAndHandToInstaller();
+        database.run("DROP FUNCTION outbox_guard_publication() CASCADE", "DROP PUBLICATION outbox");
+
+        assertThat(noticesOfThePublicationScript("installer"))
+                .singleElement()
+                .asString()
+                .contains("outbox_guard_publication", "role installer may not make it", "Let a superuser");
+        assertThat(database.query(PUBLICATIONS)).containsExactly("outbox");
+        assertThat(database.one("SELECT to_regproc('outbox_guard_publication')"))
+                .isEqualTo("null");
+
+        assertThat(noticesOfThePublicationScript("postgres")).isEmpty();
+        assertThatThrownBy(() -> database.run("DROP PUBLICATION outbox")).hasMessageContaining(REFUSED);
+    }
+
+    /** What would break: whoever owns the function has a superuser run what they like. */
+    @Test
+    void aFunctionThatSomebodyPutInTheGuardsPlaceDoesNotStayTheirs() throws SQLException {
+        applyAndHandToInstaller();
+        database.run("DROP FUNCTION outbox_guard_publication() CASCADE");
+        database.runAs(
+                "installer",
+                "CREATE FUNCTION outbox_guard_publication() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END'");
+
+        database.apply();
+
+        assertThat(database.one("SELECT format('%s %s %s', proowner::regrole, prosecdef, proconfig[1]) FROM pg_proc"
+                        + " WHERE proname = 'outbox_guard_publication'"))
+                .isEqualTo("postgres f search_path=pg_catalog, pg_temp");
+    }
+
+    @Test
+    void aGuardThatWasDisabledWorksAfterApplyingAgain() throws SQLException {
+        database.apply();
+        database.run("ALTER EVENT TRIGGER outbox_guard_publication DISABLE");
+
+        database.apply();
+
+        assertThatThrownBy(() -> database.run("DROP PUBLICATION outbox")).hasMessageContaining(REFUSED);
     }
 
     @Test
@@ -133,6 +231,24 @@ class PublicationIT extends EachPostgresVersion {
                 .containsExactly("outbox");
         assertThatThrownBy(() -> database.run(Events.insertWith("aggregate_type", "'a b'")))
                 .hasMessageContaining("outbox_aggregate_type_legal");
+    }
+
+    private void applyAndHandToInstaller() throws SQLException {
+        database.apply();
+        database.run(
+                "CREATE ROLE installer LOGIN IN ROLE outbox_owner",
+                "ALTER DATABASE " + database.name() + " OWNER TO installer",
+                "ALTER PUBLICATION outbox OWNER TO installer");
+    }
+
+    private List<String> noticesOfThePublicationScript(String role) throws SQLException {
+        try (Connection connection = database.connect(role)) {
+            return OutboxSql.inFolder(TestDatabase.SCRIPTS)
+                    .only("30_publication.sql")
+                    .applyTo(connection)
+                    .get(0)
+                    .notices();
+        }
     }
 
     private String columns() throws SQLException {

@@ -173,7 +173,7 @@ class SlotReadingIT extends EachPostgresVersion {
         database.run("ALTER PUBLICATION outbox SET TABLE outbox", "ALTER PUBLICATION outbox SET (publish = 'update')");
         assertThat(state().cause()).contains("does not publish inserts");
 
-        database.run("DROP PUBLICATION outbox");
+        database.run(PublicationGuard.dropAnyway("outbox"));
         assertThat(state().cause()).contains("publication outbox does not exist");
 
         database.run("CREATE PUBLICATION outbox FOR ALL TABLES WITH (publish = 'insert')");
@@ -192,13 +192,13 @@ class SlotReadingIT extends EachPostgresVersion {
         assertThat(publication().youngerThanSlot()).isFalse();
 
         database.run(
-                "DROP PUBLICATION outbox",
+                PublicationGuard.dropAnyway("outbox"),
                 "CREATE TABLE beat ()",
                 "CREATE PUBLICATION outbox FOR TABLE outbox, beat WITH (publish = 'insert')");
         assertThat(publication().tables()).contains(Set.of("outbox", "beat"));
         assertThat(publication().youngerThanSlot()).isTrue();
 
-        database.run("DROP PUBLICATION outbox", "CREATE PUBLICATION outbox FOR ALL TABLES");
+        database.run(PublicationGuard.dropAnyway("outbox"), "CREATE PUBLICATION outbox FOR ALL TABLES");
         assertThat(publication().tables()).isEmpty();
     }
 
@@ -236,7 +236,7 @@ class SlotReadingIT extends EachPostgresVersion {
         database.run("CREATE PUBLICATION rest FOR TABLE outbox WHERE (aggregate_type <> 'order')");
         assertThat(state().state()).isEqualTo(SlotState.INACTIVE);
 
-        database.run("DROP PUBLICATION rest", "ALTER PUBLICATION outbox ADD TABLES IN SCHEMA public");
+        database.run(PublicationGuard.dropAnyway("rest"), "ALTER PUBLICATION outbox ADD TABLES IN SCHEMA public");
         assertThat(state().state()).isEqualTo(SlotState.INACTIVE);
     }
 

@@ -3,22 +3,32 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /** A slot confirms past rows that its publication leaves out. Upkeep knows that they are owed, also without a monitor. */
 class UnpublishedRowsIT extends EachPostgresVersion {
 
     private static final String OWES = "SELECT owes_events FROM outbox_slot";
 
+    static Stream<Arguments> faults() {
+        return Stream.of(
+                arguments("none", "ALTER PUBLICATION outbox SET (publish = 'update')"),
+                arguments("none", "ALTER PUBLICATION outbox DROP TABLE outbox"),
+                arguments("none", PublicationGuard.dropAnyway("outbox")),
+                arguments(
+                        "day",
+                        "ALTER PUBLICATION outbox SET TABLE outbox;"
+                                + " ALTER PUBLICATION outbox SET (publish_via_partition_root = false)"));
+    }
+
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            none | ALTER PUBLICATION outbox SET (publish = 'update')
-            none | ALTER PUBLICATION outbox DROP TABLE outbox
-            none | DROP PUBLICATION outbox
-            day  | ALTER PUBLICATION outbox SET TABLE outbox; ALTER PUBLICATION outbox SET (publish_via_partition_root = false)
-            """)
+    @MethodSource("faults")
     void aPublicationThatLeavesRowsOutIsNoticedAtTheFirstLookAndRemembered(String partitionBy, String fault)
             throws Exception {
         Upkeep upkeep = Upkeep.of(database, partitionBy);
