@@ -10,7 +10,7 @@
 
   <artifactId>smt-outbox-router</artifactId>
   <name>Outbox CDC: router</name>
-  <description>The Kafka Connect transform and converter, and the plugin archive that holds them beside Debezium's connector.</description>
+  <description>The Kafka Connect transform, converter and connector class, and the plugin archive that holds them beside Debezium's connector.</description>
 
   <properties>
     <!-- Of each version its own, so that jars of two never meet in an archive. -->
@@ -25,6 +25,11 @@
     <dependency>
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connect-plugins</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.debezium</groupId>
+      <artifactId>debezium-connector-postgres</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -259,6 +264,7 @@
                     <requireFilesSize>
                       <minsize>1</minsize>
                       <files>
+                        <file>${project.basedir}/src/main/resources/META-INF/services/org.apache.kafka.connect.source.SourceConnector</file>
                         <file>${project.basedir}/src/main/resources/META-INF/services/org.apache.kafka.connect.storage.Converter</file>
                         <file>${project.basedir}/src/main/resources/META-INF/services/org.apache.kafka.connect.transforms.Transformation</file>
                       </files>

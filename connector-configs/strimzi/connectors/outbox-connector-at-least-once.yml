@@ -6,7 +6,7 @@ metadata:
   labels:
     strimzi.io/cluster: outbox
 spec:
-  class: io.debezium.connector.postgresql.PostgresConnector
+  class: io.outboxcdc.router.OutboxConnector
   tasksMax: 1
   config:
     database.hostname: "${env:OUTBOX_DB_HOST}"

@@ -83,6 +83,7 @@ abstract class PipelineContract {
         assertThat(pipeline.connect().plugins())
                 .filteredOn(plugin -> plugin.className().startsWith("io.outboxcdc"))
                 .containsExactlyInAnyOrder(
+                        new ConnectorPlugin("io.outboxcdc.router.OutboxConnector", "source", TestHome.projectVersion()),
                         new ConnectorPlugin(
                                 "io.outboxcdc.router.OutboxRouter", "transformation", TestHome.projectVersion()),
                         new ConnectorPlugin(

@@ -1,5 +1,6 @@
 package io.outboxcdc.router;
 
+import org.apache.kafka.connect.source.SourceConnector;
 import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class PluginDiscoveryTest {
 
     @ParameterizedTest
-    @ValueSource(classes = {Transformation.class, Converter.class})
+    @ValueSource(classes = {Transformation.class, Converter.class, SourceConnector.class})
     void everyPluginClassIsNamedInItsServiceFile(Class<?> kind) throws Exception {
         Set<String> named = ServiceLoader.load(kind).stream()
                 .map(provider -> provider.type().getName())

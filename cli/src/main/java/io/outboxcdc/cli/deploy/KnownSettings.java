@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.deploy;
 
 import io.debezium.connector.postgresql.PostgresConnector;
+import io.outboxcdc.router.OutboxConnector;
 import io.outboxcdc.router.OutboxRouter;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -50,11 +51,14 @@ final class KnownSettings {
 
     private static final List<String> OF_EVERY_TRANSFORM = List.of("type", "predicate", "negate", "plugin.version");
 
+    private static final Set<String> CONNECTORS =
+            Set.of(OutboxConnector.class.getName(), PostgresConnector.class.getName());
+
     private KnownSettings() {}
 
     /** The names for a configuration; all of its own, where another connector or transform is to read them. */
     static Set<String> of(Map<String, String> settings) {
-        if (!settings.getOrDefault("connector.class", "").equals(PostgresConnector.class.getName())) {
+        if (!CONNECTORS.contains(settings.getOrDefault("connector.class", ""))) {
             return settings.keySet();
         }
         Set<String> known = new HashSet<>(OF_CONNECT);

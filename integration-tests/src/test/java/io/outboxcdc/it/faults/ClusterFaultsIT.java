@@ -42,7 +42,7 @@ class ClusterFaultsIT extends PipelineTrials {
                 killUntilEventsFlow(trial, stack.workerOfTheTask().process());
             }
 
-            assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
+            assertThat(trial.finish()).matches(Outcome::keepsThePromise);
         }
     }
 
@@ -59,12 +59,12 @@ class ClusterFaultsIT extends PipelineTrials {
                     await().atMost(SOON).until(() -> joins(sleeper) > joins);
                     // With exactly once Kafka has to refuse that offset, and nothing may need mending.
                     if (profile == Profile.AT_LEAST_ONCE) {
-                        stack.mendAnOffsetThatWentBack();
+                        stack.mendAnOffsetThatWentBack(stack.stack().workers().get(0));
                     }
                 });
             }
 
-            assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
+            assertThat(trial.finish()).matches(Outcome::keepsThePromise);
         }
     }
 
@@ -75,7 +75,7 @@ class ClusterFaultsIT extends PipelineTrials {
                 killUntilEventsFlow(trial, leaderOf("outbox.event.order"));
             }
 
-            assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
+            assertThat(trial.finish()).matches(Outcome::keepsThePromise);
         }
     }
 
@@ -109,7 +109,7 @@ class ClusterFaultsIT extends PipelineTrials {
                 broker.start();
             });
 
-            assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
+            assertThat(trial.finish()).matches(Outcome::keepsThePromise);
         }
     }
 

@@ -27,7 +27,7 @@ class ConfigurationFaultsIT extends PipelineTrials {
             stack.postgres().start();
         });
 
-        assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+        assertThat(outcome).matches(Outcome::keepsThePromise);
     }
 
     /** A connector's new password is refused by Connect if it is wrong; so this is the other way round. */

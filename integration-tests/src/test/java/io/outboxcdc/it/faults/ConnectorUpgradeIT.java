@@ -36,7 +36,7 @@ class ConnectorUpgradeIT {
             trial.fault(() -> exchange(stack, EARLIER));
 
             Outcome outcome = trial.finish();
-            assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+            assertThat(outcome).matches(Outcome::keepsThePromise);
             assertThat(outcome.taskRestarts()).isZero();
         }
     }

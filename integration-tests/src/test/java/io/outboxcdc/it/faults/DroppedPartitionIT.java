@@ -22,7 +22,7 @@ class DroppedPartitionIT {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource({"PG14, AT_LEAST_ONCE", "PG18, EXACTLY_ONCE"})
+    @CsvSource({"PG14, EXACTLY_ONCE", "PG14, AT_LEAST_ONCE", "PG18, EXACTLY_ONCE", "PG18, AT_LEAST_ONCE"})
     void itsRowsStillArriveInOrder(PostgresVersion version, Profile profile) throws Exception {
         try (TestServer server = TestServer.start(version, folder.resolve("server"))) {
             server.run("ALTER DATABASE postgres SET outbox.partition_by = 'hour'");

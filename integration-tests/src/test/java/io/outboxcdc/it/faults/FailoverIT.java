@@ -6,10 +6,10 @@ import io.outboxcdc.it.sql.BaseBackup;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.TestServer;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,7 +56,7 @@ class FailoverIT {
             });
 
             Outcome outcome = trial.finish();
-            assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+            assertThat(outcome).matches(Outcome::keepsThePromise);
             assertThat(outcome.taskRestarts()).isZero();
         }
     }
@@ -65,13 +65,14 @@ class FailoverIT {
      * Without {@code synchronous_standby_names} a commit may be lost with the old primary, and then its events are as if they
      * had never been, in Kafka too.
      */
-    @Test
-    void noTopicHasAnEventThatTheNewPrimaryDoesNotKnow() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void noTopicHasAnEventThatTheNewPrimaryDoesNotKnow(Profile profile) throws Exception {
         PostgresVersion version = PostgresVersion.PG18;
         int transactions = 20;
         try (TestServer primary = TestServer.start(version, folder.resolve("primary"));
                 ServiceAddress network = ServiceAddress.leadingTo(primary.port());
-                FaultStack stack = FaultStack.startOn(primary.address(), Profile.EXACTLY_ONCE);
+                FaultStack stack = FaultStack.startOn(primary.address(), profile);
                 TestServer standby = standbyOf(primary, network.postgres().port(), version);
                 Trial trial = stack.trialWithoutLoad("failover to a standby that was cut off")) {
             primary.run(statements(WAIT_FOR_STANDBY));

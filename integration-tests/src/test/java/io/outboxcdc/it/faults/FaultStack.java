@@ -203,14 +203,14 @@ final class FaultStack implements AutoCloseable {
      * What the page about alerts says of a connector that fails at an offset behind its slot, which nobody has touched. Returns when the
      * offset has stayed where it belongs for a while: a worker that wakes up learns late that the task is not its own any more.
      */
-    void mendAnOffsetThatWentBack() {
-        ConnectReader offsets = TrialMonitor.reader(stack().connectUrl());
+    void mendAnOffsetThatWentBack(StackWorker asked) {
+        ConnectReader offsets = TrialMonitor.reader(asked.url());
         await().atMost(DEPLOYMENT).during(Duration.ofSeconds(10)).until(() -> {
             Lsn confirmed =
                     Lsn.parse(text("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = 'outbox'"));
             Optional<Lsn> offset = storedOffset(offsets);
             boolean behind = offset.filter(confirmed::isAfter).isPresent();
-            ConnectRest connect = stack().connect();
+            ConnectRest connect = asked.rest();
             if (behind
                     && connect.status(OutboxPipeline.CONNECTOR)
                             .filter(ConnectorStatus::hasFailed)

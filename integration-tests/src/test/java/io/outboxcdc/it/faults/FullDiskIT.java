@@ -97,7 +97,7 @@ class FullDiskIT {
             try (TestServer again = start()) {
                 trial.fault(() -> address.leadTo(again.port()));
 
-                assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
+                assertThat(trial.finish()).matches(Outcome::keepsThePromise);
             }
         }
     }

@@ -50,7 +50,7 @@ class LongOutageIT {
                     "%s: %d events waited; caught up in %.1f s, at %.1f times the %.0f/s that were written meanwhile%n",
                     profile.label(), backlog, seconds, timesAsFast, written / seconds);
             assertThat(timesAsFast).isGreaterThan(3);
-            assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
+            assertThat(trial.finish()).matches(Outcome::keepsThePromise);
         }
     }
 

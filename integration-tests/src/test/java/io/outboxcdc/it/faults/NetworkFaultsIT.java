@@ -32,7 +32,7 @@ class NetworkFaultsIT extends PipelineTrials {
     void connectionsToTheDatabaseAreReset() throws Exception {
         Outcome outcome = stack.repeat("connections to PostgreSQL reset", 3, wire::resetConnections);
 
-        assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+        assertThat(outcome).matches(Outcome::keepsThePromise);
         assertThat(outcome.taskRestarts()).isZero();
     }
 
@@ -40,7 +40,7 @@ class NetworkFaultsIT extends PipelineTrials {
     void connectionsToTheDatabaseFallSilent() throws Exception {
         Outcome outcome = stack.repeat("connections to PostgreSQL silent for ever", 2, wire::forgetConnections);
 
-        assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+        assertThat(outcome).matches(Outcome::keepsThePromise);
         assertThat(outcome.taskRestarts()).isZero();
     }
 
@@ -49,7 +49,7 @@ class NetworkFaultsIT extends PipelineTrials {
     void theNetworkToTheDatabaseIsAwayForAWhile() throws Exception {
         Outcome outcome = stack.repeat("no network to PostgreSQL for 40 s", 3, () -> wire.hold(Duration.ofSeconds(40)));
 
-        assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+        assertThat(outcome).matches(Outcome::keepsThePromise);
         assertThat(outcome.taskRestarts()).isZero();
     }
 }

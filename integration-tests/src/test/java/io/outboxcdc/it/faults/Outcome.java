@@ -22,27 +22,19 @@ record Outcome(
         Verdict verdict,
         List<Duration> recoveries) {
 
-    /** For each stop; docs/decisions/0030 says why. */
-    private static final long OVERLAPPING = 100;
-
     Outcome {
         recoveries = List.copyOf(recoveries);
     }
 
     /** Nothing lost, nothing out of order, no more repeats than the profile allows. */
     boolean keepsThePromise() {
-        return hasAllInOrder() && verdict.duplicated() <= profile.duplicatesAllowed(faults, deliveredPerSecond);
-    }
-
-    /** The same, but for the few events that Debezium may repeat when it was stopped among transactions that overlap. */
-    boolean keepsThePromiseButForOverlaps() {
         return keepsThePromiseBesideDeadLetters(0);
     }
 
     /** The same, where just so many rows cannot be published. */
     boolean keepsThePromiseBesideDeadLetters(long deadLetters) {
         return hasAllInOrderBut(deadLetters)
-                && verdict.duplicated() <= profile.duplicatesAllowed(faults, deliveredPerSecond) + faults * OVERLAPPING;
+                && verdict.duplicated() <= profile.duplicatesAllowed(faults, deliveredPerSecond);
     }
 
     /** Nothing lost, nothing out of order, and nothing repeated with either profile. */

@@ -15,7 +15,7 @@ class ProcessFaultsIT extends PipelineTrials {
     void aWorkerKilledTwentyTimesUnderLoad() throws Exception {
         Outcome outcome = stack.repeat("worker SIGKILL", ROUNDS, () -> FaultStack.killAndStart(stack.worker()));
 
-        assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+        assertThat(outcome).matches(Outcome::keepsThePromise);
         assertThat(outcome.taskRestarts()).isZero();
     }
 
@@ -23,14 +23,14 @@ class ProcessFaultsIT extends PipelineTrials {
     void aWorkerFrozenForLongerThanItsSession() throws Exception {
         Outcome outcome = stack.repeat("worker SIGSTOP for 20 s", 2, () -> FaultStack.freeze(stack.worker(), 20));
 
-        assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+        assertThat(outcome).matches(Outcome::keepsThePromise);
     }
 
     @Test
     void aConnectorRestartedUnderOverlappingTransactions() throws Exception {
         Outcome outcome = stack.repeat("connector restart", ROUNDS, stack::restartConnector);
 
-        assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+        assertThat(outcome).matches(Outcome::keepsThePromise);
         assertThat(outcome.taskRestarts()).isZero();
     }
 
@@ -38,14 +38,14 @@ class ProcessFaultsIT extends PipelineTrials {
     void aBrokerKilledUnderLoad() throws Exception {
         Outcome outcome = stack.repeat("broker SIGKILL", 5, () -> FaultStack.killAndStart(stack.broker()));
 
-        assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+        assertThat(outcome).matches(Outcome::keepsThePromise);
     }
 
     @Test
     void aBrokerFrozenUnderLoad() throws Exception {
         Outcome outcome = stack.repeat("broker SIGSTOP for 30 s", 2, () -> FaultStack.freeze(stack.broker(), 30));
 
-        assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+        assertThat(outcome).matches(Outcome::keepsThePromise);
     }
 
     /** Ninety seconds, not ten minutes: all clocks that matter (session, request, transaction timeouts) are over. */
@@ -57,14 +57,14 @@ class ProcessFaultsIT extends PipelineTrials {
             stack.broker().start();
         });
 
-        assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+        assertThat(outcome).matches(Outcome::keepsThePromise);
     }
 
     @Test
     void aDatabaseKilledUnderLoad() throws Exception {
         Outcome outcome = stack.repeat("PostgreSQL SIGKILL", 5, () -> FaultStack.killAndStart(stack.postgres()));
 
-        assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+        assertThat(outcome).matches(Outcome::keepsThePromise);
         assertThat(outcome.taskRestarts()).isZero();
     }
 
@@ -72,7 +72,7 @@ class ProcessFaultsIT extends PipelineTrials {
     void aDatabaseFrozenUnderLoad() throws Exception {
         Outcome outcome = stack.repeat("PostgreSQL SIGSTOP for 20 s", 2, () -> FaultStack.freeze(stack.postgres(), 20));
 
-        assertThat(outcome).matches(Outcome::keepsThePromiseButForOverlaps);
+        assertThat(outcome).matches(Outcome::keepsThePromise);
         assertThat(outcome.taskRestarts()).isZero();
     }
 }

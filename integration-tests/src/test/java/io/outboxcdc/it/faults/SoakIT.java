@@ -57,7 +57,7 @@ class SoakIT {
         try (FaultStack stack = FaultStack.startForThroughput(profile);
                 Wire wire = Wire.to(stack.stack().postgres())) {
             stack.deployBehind(wire);
-            assertThat(soak(stack, wire)).matches(Outcome::keepsThePromiseButForOverlaps);
+            assertThat(soak(stack, wire)).matches(Outcome::keepsThePromise);
         }
     }
 

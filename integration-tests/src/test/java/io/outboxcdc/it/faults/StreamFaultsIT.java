@@ -187,7 +187,7 @@ class StreamFaultsIT extends PipelineTrials {
                 trial.hurt(() -> FaultStack.killAndStart(stack.worker()));
             }
 
-            assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
+            assertThat(trial.finish()).matches(Outcome::keepsThePromise);
         } finally {
             stack.deployAnew(Map.of());
         }

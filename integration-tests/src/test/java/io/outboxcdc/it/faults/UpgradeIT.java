@@ -45,7 +45,7 @@ class UpgradeIT {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource({"PG14, AT_LEAST_ONCE", "PG17, EXACTLY_ONCE"})
+    @CsvSource({"PG14, EXACTLY_ONCE", "PG14, AT_LEAST_ONCE", "PG17, EXACTLY_ONCE", "PG17, AT_LEAST_ONCE"})
     void aNewMajorVersionTakesOverWithoutLossOrRepeats(PostgresVersion version, Profile profile) throws Exception {
         try (TestServer old = TestServer.start(version, folder.resolve("old"));
                 TestServer upgraded = TestServer.start(PostgresVersion.PG18, folder.resolve("new"));

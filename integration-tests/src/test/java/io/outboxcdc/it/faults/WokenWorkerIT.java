@@ -45,7 +45,26 @@ class WokenWorkerIT {
                             .filter(line -> line.contains("to config topic")))
                     .as("refusals of the former leader")
                     .isNotEmpty();
-            assertThat(trial.finish()).matches(Outcome::keepsThePromiseButForOverlaps);
+            assertThat(trial.finish()).matches(Outcome::keepsThePromise);
+        }
+    }
+
+    /** Nothing fences it here, so its task lives; it may store an offset that its successor had left behind. */
+    @Test
+    void withAtLeastOnceItGoesOnAtTheLatestWhenItsOldOffsetIsDeleted() throws Exception {
+        try (FaultStack stack = FaultStack.start(Profile.AT_LEAST_ONCE, new StackSize(1, 2));
+                Trial trial = stack.trial("worker SIGCONT when its successor has died")) {
+            StackWorker sleeper = stack.workerOfTheTask();
+            makeLeader(sleeper, stack, trial);
+            trial.fault(sleeper.process()::freeze);
+            trial.fault(() -> {
+                stack.workerOfTheTask().process().kill();
+                sleeper.process().thaw();
+                await().atMost(Duration.ofMinutes(3)).until(sleeper.rest()::isReady);
+                stack.mendAnOffsetThatWentBack(sleeper);
+            });
+
+            assertThat(trial.finish()).matches(Outcome::keepsThePromise);
         }
     }
 

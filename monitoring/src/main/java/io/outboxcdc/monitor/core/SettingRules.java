@@ -29,6 +29,7 @@ public final class SettingRules {
     /** All findings at once, the harmful ones first. */
     public static List<SettingFinding> findings(Map<String, String> config) {
         SettingRules rules = new SettingRules(config);
+        rules.connector();
         rules.errors();
         rules.positions();
         rules.snapshot();
@@ -51,6 +52,17 @@ public final class SettingRules {
                 .filter(setting -> key.matcher(setting.getKey()).matches())
                 .map(Map.Entry::getValue)
                 .findFirst();
+    }
+
+    private void connector() {
+        String setting = "connector.class";
+        if (config.getOrDefault(setting, "").endsWith("PostgresConnector")) {
+            advise(
+                    setting,
+                    setting + "=" + config.get(setting),
+                    "after a restart among overlapping transactions it can repeat events, and in rare cases pass some over",
+                    "Set it to io.outboxcdc.router.OutboxConnector, which takes the same settings and offsets.");
+        }
     }
 
     private void errors() {

@@ -112,6 +112,18 @@ class SettingRulesTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"io.debezium.connector.postgresql.PostgresConnector", "PostgresConnector"})
+    void debeziumsOwnClassIsAnAdvice(String name) throws IOException {
+        Map<String, String> settings = settings(SHIPPED.resolve("outbox-connector.json"));
+        settings.put("connector.class", name);
+
+        assertThat(SettingRules.findings(settings)).singleElement().satisfies(finding -> {
+            assertThat(finding.setting()).isEqualTo("connector.class");
+            assertThat(finding.harmful()).isFalse();
+        });
+    }
+
     @Test
     void whereAColumnNamesThePartitionTheRouterHasToKnowHowManyThereAre() throws IOException {
         Map<String, String> settings = settings(SHIPPED.resolve("outbox-connector.json"));

@@ -1,0 +1,70 @@
+package io.outboxcdc.router;
+
+import io.debezium.config.CommonConnectorConfig;
+import io.debezium.connector.postgresql.PostgresConnectorConfig;
+import io.debezium.connector.postgresql.PostgresConnectorTask;
+import io.debezium.connector.postgresql.PostgresOffsetContext;
+import io.debezium.connector.postgresql.PostgresPartition;
+import io.debezium.function.LogPositionValidator;
+import io.debezium.pipeline.spi.Offsets;
+import io.debezium.schema.DatabaseSchema;
+import io.debezium.spi.snapshot.Snapshotter;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The task of {@link OutboxConnector}: has Debezium read from the last commit, and leaves out what was delivered of the
+ * transaction behind it. Made and called by Kafka Connect alone.
+ */
+public final class OutboxConnectorTask extends PostgresConnectorTask {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxConnectorTask.class);
+
+    private volatile Optional<ResumePoint> resumePoint = Optional.empty();
+    private volatile RowCounter rows = new RowCounter();
+
+    /** Made by Connect. */
+    public OutboxConnectorTask() {}
+
+    /**
+     * Debezium calls this at each start, also at those that it makes by itself after an error, and before it reads. Its own check
+     * has to see the offset as it is stored: by that it refuses a slot which was made anew.
+     */
+    @Override
+    @SuppressWarnings("rawtypes") // as Debezium declares it
+    protected void validateSchemaHistory(
+            CommonConnectorConfig config,
+            LogPositionValidator validator,
+            Offsets<PostgresPartition, PostgresOffsetContext> offsets,
+            DatabaseSchema schema,
+            Snapshotter snapshotter) {
+        super.validateSchemaHistory(config, validator, offsets, schema, snapshotter);
+
+        PostgresPartition partition = offsets.getTheOnlyPartition();
+        // A snapshot sets a position of its own.
+        boolean readsOn = offsets.getTheOnlyOffset() != null && !snapshotter.shouldSnapshotData(true, false);
+        rows = new RowCounter();
+        resumePoint = readsOn
+                ? Optional.ofNullable(context.offsetStorageReader().offset(partition.getSourcePartition()))
+                        .flatMap(ResumePoint::of)
+                : Optional.empty();
+        resumePoint.ifPresent(point -> {
+            LOG.info("Reading from the last commit, and delivering what follows offset {}", point.stored());
+            offsets.getOffsets()
+                    .put(
+                            partition,
+                            new PostgresOffsetContext.Loader((PostgresConnectorConfig) config)
+                                    .load(point.lastCommit()));
+        });
+    }
+
+    @Override
+    public List<SourceRecord> doPoll() throws InterruptedException {
+        List<SourceRecord> records = rows.counted(super.doPoll());
+        return resumePoint.map(point -> point.undelivered(records)).orElse(records);
+    }
+}
