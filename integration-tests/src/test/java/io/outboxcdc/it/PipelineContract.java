@@ -83,7 +83,11 @@ abstract class PipelineContract {
         assertThat(pipeline.connect().plugins())
                 .filteredOn(plugin -> plugin.className().startsWith("io.outboxcdc"))
                 .containsExactlyInAnyOrder(
-                        new ConnectorPlugin("io.outboxcdc.router.OutboxConnector", "source", TestHome.projectVersion()),
+                        // The monitor judges Debezium by the version of the connector.
+                        new ConnectorPlugin(
+                                "io.outboxcdc.router.OutboxConnector",
+                                "source",
+                                System.getProperty("debezium.version")),
                         new ConnectorPlugin(
                                 "io.outboxcdc.router.OutboxRouter", "transformation", TestHome.projectVersion()),
                         new ConnectorPlugin(

@@ -12,8 +12,8 @@ import java.util.Map;
  * offset. Debezium searches the stream for the offset's LSN, which two messages can share where transactions overlap, and then
  * repeats changes or passes them over.
  *
- * <p>Settings, records and offsets are Debezium's, so either class goes on where the other has stopped. Made and called by
- * Kafka Connect alone.
+ * <p>Settings, records, offsets and the version that it tells are Debezium's, so either class goes on where the other has
+ * stopped. Made and called by Kafka Connect alone.
  */
 public final class OutboxConnector extends PostgresConnector {
 
@@ -35,10 +35,5 @@ public final class OutboxConnector extends PostgresConnector {
                     return forDebezium;
                 })
                 .toList();
-    }
-
-    @Override
-    public String version() {
-        return RouterVersion.VALUE;
     }
 }
