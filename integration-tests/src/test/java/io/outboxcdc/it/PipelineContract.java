@@ -79,7 +79,7 @@ abstract class PipelineContract {
     }
 
     @Test
-    void theWorkerListsOurTransformWithItsVersion() {
+    void theWorkerListsOurPluginsWithTheirVersions() {
         assertThat(pipeline.connect().plugins())
                 .filteredOn(plugin -> plugin.className().startsWith("io.outboxcdc"))
                 .containsExactlyInAnyOrder(

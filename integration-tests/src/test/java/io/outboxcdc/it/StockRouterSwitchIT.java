@@ -35,6 +35,7 @@ class StockRouterSwitchIT {
 
     /** A configuration as people have it who use the stock router. */
     private static final ConnectorVariant STOCK = ConnectorVariant.named(NAME)
+            .with("connector.class", "io.debezium.connector.postgresql.PostgresConnector")
             .with("key.converter", STRINGS)
             .with("value.converter", STRINGS)
             .with(ROUTER + "type", "io.debezium.transforms.outbox.EventRouter")
@@ -49,7 +50,8 @@ class StockRouterSwitchIT {
             .without(ROUTER + "max.record.bytes")
             .without(ROUTER + "snapshot.events");
 
-    private static final ConnectorVariant OURS = STOCK.with(ROUTER + "type", "io.outboxcdc.router.OutboxRouter");
+    private static final ConnectorVariant OUR_ROUTER = STOCK.with(ROUTER + "type", "io.outboxcdc.router.OutboxRouter");
+    private static final ConnectorVariant OURS = OUR_ROUTER.with("connector.class", "io.outboxcdc.router.OutboxConnector");
 
     @Test
     void noEventIsLostDoubledOrChangedByTheSwitchAndTheWayBack() throws Exception {
@@ -67,8 +69,11 @@ class StockRouterSwitchIT {
             Future<?> writing = writer.submit(() -> write(database, ids, written));
 
             awaitMore(topics, ids);
-            OURS.deploy(connect);
+            OUR_ROUTER.deploy(connect);
             await().atMost(SOON).until(() -> ours(metrics));
+            awaitMore(topics, ids);
+            OURS.deploy(connect);
+            await().atMost(SOON).until(() -> hasReadFromTheLastCommit(pipeline));
             awaitMore(topics, ids);
             STOCK.deploy(connect);
             await().atMost(SOON).until(() -> !ours(metrics));
@@ -115,6 +120,10 @@ class StockRouterSwitchIT {
     private static void awaitMore(Topics topics, List<UUID> ids) {
         int before = ids.size();
         await().atMost(SOON).until(() -> topics.idsOf(TOPIC).size() > before + 50);
+    }
+
+    private static boolean hasReadFromTheLastCommit(OutboxPipeline pipeline) throws IOException {
+        return Files.readString(pipeline.stack().connectProcess().log()).contains("Reading from the last commit");
     }
 
     private static boolean ours(WorkerMetrics metrics) throws Exception {
