@@ -112,7 +112,7 @@ BEGIN
 END
 $publication$;
 
--- The function runs with the rights of whoever drops any publication. So it reads nothing that takes a right, and it stays
+-- The function runs with the rights of whoever drops any publication or column. So it reads nothing that takes a right, and it stays
 -- with the role that may make event triggers: as its owner, outbox_owner could have a superuser run what it likes.
 DO $guard$
 DECLARE
@@ -121,12 +121,13 @@ DECLARE
     publication text;
     slots text;
 BEGIN
-    -- Both, since DROP OWNED also takes a table out of a publication that stays.
-    SELECT dropped.object_name INTO publication
-    FROM pg_event_trigger_dropped_objects() dropped
-    JOIN pg_event_trigger_dropped_objects() member ON member.address_args = dropped.address_names
-    WHERE dropped.object_type = 'publication'
-      AND member.object_type = 'publication relation' AND member.address_names = ARRAY['public', 'outbox'];
+    -- DROP OWNED of the table takes it out of a publication that stays, and leaves no events to lose.
+    -- DROP COLUMN ... CASCADE of a listed column takes the whole table out.
+    SELECT member.address_args[1] INTO publication
+    FROM pg_event_trigger_dropped_objects() member
+    WHERE member.object_type = 'publication relation' AND member.address_names = ARRAY['public', 'outbox']
+      AND (TG_TAG = 'ALTER TABLE' OR EXISTS (SELECT FROM pg_event_trigger_dropped_objects() dropped
+          WHERE dropped.object_type = 'publication' AND dropped.address_names = member.address_args));
     IF NOT FOUND OR lower(current_setting('outbox.allow_publication_drop', true)) = 'on' THEN
         RETURN;
     END IF;
@@ -137,7 +138,10 @@ BEGIN
         RAISE EXCEPTION 'publication % publishes public.outbox, and a slot may read it: %', publication, slots
             USING ERRCODE = 'object_in_use',
                   DETAIL = 'Events that are written without it are not delivered, also when it is made anew.',
-                  HINT = 'Change it by ALTER PUBLICATION. To give the pipeline up, drop the slot first. '
+                  HINT = CASE TG_TAG WHEN 'ALTER TABLE'
+                      THEN 'To drop a column, apply 30_publication.sql with outbox.publish_created_at = on, drop it '
+                          'without CASCADE, and apply the script again as before. '
+                      ELSE 'Change it by ALTER PUBLICATION. To give the pipeline up, drop the slot first. ' END ||
                       'To drop it anyway: SET outbox.allow_publication_drop = on.';
     END IF;
 END
@@ -157,7 +161,7 @@ BEGIN
     END IF;
     EXECUTE format('CREATE FUNCTION public.outbox_guard_publication() RETURNS event_trigger LANGUAGE plpgsql '
         'SET search_path = pg_catalog, pg_temp AS %L', source);
-    CREATE EVENT TRIGGER outbox_guard_publication ON sql_drop WHEN TAG IN ('DROP PUBLICATION', 'DROP OWNED')
+    CREATE EVENT TRIGGER outbox_guard_publication ON sql_drop WHEN TAG IN ('DROP PUBLICATION', 'DROP OWNED', 'ALTER TABLE')
         EXECUTE FUNCTION public.outbox_guard_publication();
     -- Tools that load data set session_replication_role, which silences other triggers.
     ALTER EVENT TRIGGER outbox_guard_publication ENABLE ALWAYS;

@@ -86,6 +86,8 @@ BEGIN
                           HINT = 'Send a reference in place of the content.';
             END IF;
             PERFORM pg_logical_emit_message(true, %2$L, content);
+            -- A message has the LSN of its end. A row written there by another subtransaction could be sent before it.
+            PERFORM pg_logical_emit_message(true, 'heartbeat', '');
             RETURN id;
         END
         $body$

@@ -51,7 +51,8 @@ class StockRouterSwitchIT {
             .without(ROUTER + "snapshot.events");
 
     private static final ConnectorVariant OUR_ROUTER = STOCK.with(ROUTER + "type", "io.outboxcdc.router.OutboxRouter");
-    private static final ConnectorVariant OURS = OUR_ROUTER.with("connector.class", "io.outboxcdc.router.OutboxConnector");
+    private static final ConnectorVariant OURS =
+            OUR_ROUTER.with("connector.class", "io.outboxcdc.router.OutboxConnector");
 
     @Test
     void noEventIsLostDoubledOrChangedByTheSwitchAndTheWayBack() throws Exception {

@@ -25,7 +25,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxConnectorTask.class);
 
     private volatile Optional<ResumePoint> resumePoint = Optional.empty();
-    private volatile RowCounter rows = new RowCounter();
+    private volatile LsnTally tally = new LsnTally();
 
     /** Made by Connect. */
     public OutboxConnectorTask() {}
@@ -47,13 +47,15 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         PostgresPartition partition = offsets.getTheOnlyPartition();
         // A snapshot sets a position of its own.
         boolean readsOn = offsets.getTheOnlyOffset() != null && !snapshotter.shouldSnapshotData(true, false);
-        rows = new RowCounter();
+        tally = new LsnTally();
         resumePoint = readsOn
                 ? Optional.ofNullable(context.offsetStorageReader().offset(partition.getSourcePartition()))
                         .flatMap(ResumePoint::of)
                 : Optional.empty();
         resumePoint.ifPresent(point -> {
-            LOG.info("Reading from the last commit, and delivering what follows offset {}", point.stored());
+            LOG.info(
+                    "Reading from the last commit, and delivering what follows LSN {}",
+                    point.stored().get(SourceOffset.LSN));
             offsets.getOffsets()
                     .put(
                             partition,
@@ -64,7 +66,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
 
     @Override
     public List<SourceRecord> doPoll() throws InterruptedException {
-        List<SourceRecord> records = rows.counted(super.doPoll());
+        List<SourceRecord> records = tally.completed(super.doPoll());
         return resumePoint.map(point -> point.undelivered(records)).orElse(records);
     }
 }

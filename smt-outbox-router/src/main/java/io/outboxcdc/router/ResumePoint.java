@@ -3,7 +3,6 @@ package io.outboxcdc.router;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +25,6 @@ import static io.outboxcdc.router.SourceOffset.number;
  * @param stored the offset of the last record that was delivered
  */
 record ResumePoint(Map<String, ?> stored) {
-
-    /** A message has the LSN of its end, which is that of a row directly behind it; so it counts as row 0. */
-    private static final Comparator<Map<String, ?>> WITHIN_TRANSACTION = Comparator.<Map<String, ?>>comparingLong(
-                    offset -> "BEGIN".equals(offset.get(TYPE)) ? 0 : number(offset, LSN))
-            .thenComparingLong(offset -> SourceOffset.isOfRow(offset) ? number(offset, ROWS) : 0);
 
     /** Empty where nothing was read from the stream yet, or a snapshot has to go on. */
     static Optional<ResumePoint> of(Map<String, ?> stored) {
@@ -64,8 +58,27 @@ record ResumePoint(Map<String, ?> stored) {
     }
 
     private boolean isBehind(Map<String, ?> offset) {
-        return offset.get(PROCESSED) == null
-                || (isOfSameTransaction(offset) && WITHIN_TRANSACTION.compare(offset, stored) <= 0);
+        return offset.get(PROCESSED) == null || (isOfSameTransaction(offset) && wasRead(offset));
+    }
+
+    /** Within a transaction the LSNs do not fall; one of them has at most one message, and the rows of one WAL record. */
+    private boolean wasRead(Map<String, ?> offset) {
+        if (isBegin(offset) || isBegin(stored)) {
+            return isBegin(offset);
+        }
+        if (number(offset, LSN) != number(stored, LSN)) {
+            return number(offset, LSN) < number(stored, LSN);
+        }
+        if (SourceOffset.isOfMessage(offset)) {
+            return SourceOffset.isOfMessage(stored) || stored.containsKey(SourceOffset.MESSAGE_BEFORE);
+        }
+        return SourceOffset.isOfRow(offset)
+                && number(offset, ROWS)
+                        <= number(stored, SourceOffset.isOfRow(stored) ? ROWS : SourceOffset.ROWS_BEFORE);
+    }
+
+    private static boolean isBegin(Map<String, ?> offset) {
+        return "BEGIN".equals(offset.get(TYPE));
     }
 
     /** The number alone comes again in a database that was restored. */

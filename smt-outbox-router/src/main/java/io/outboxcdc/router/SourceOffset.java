@@ -5,7 +5,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import java.util.Map;
 import java.util.Set;
 
-/** Reads the offsets that Debezium's PostgreSQL connector gives its records; the keys are those of its PostgresOffsetContext. */
+/** Reads the offsets that Debezium's PostgreSQL connector gives its records; the keys are those of its PostgresOffsetContext, and two of {@link LsnTally}. */
 final class SourceOffset {
 
     /** Of the last message that was read. */
@@ -17,8 +17,14 @@ final class SourceOffset {
     /** The end of the last commit, or of a message outside of transactions; what Debezium confirms to the slot. */
     static final String COMMIT = "lsn_commit";
 
-    /** How many rows were read at this LSN; those of a COPY share one. */
+    /** Of a row: how many were read at its LSN; those of a COPY share one. Of anything else it says nothing. */
     static final String ROWS = "lsn_events_processed";
+
+    /** Of a message: how many rows were read at its LSN before it. */
+    static final String ROWS_BEFORE = "outbox_rows_before";
+
+    /** Of a row: there where the message of its LSN was read before it. */
+    static final String MESSAGE_BEFORE = "outbox_message_before";
 
     static final String TYPE = "messageType";
     static final String TRANSACTION = "txId";
@@ -30,6 +36,10 @@ final class SourceOffset {
 
     static boolean isOfRow(Map<String, ?> offset) {
         return offset.get(TYPE) instanceof String type && ROW_TYPES.contains(type);
+    }
+
+    static boolean isOfMessage(Map<String, ?> offset) {
+        return "MESSAGE".equals(offset.get(TYPE));
     }
 
     /** Whether a snapshot of any kind is under way, whose rows have no place in the stream. */

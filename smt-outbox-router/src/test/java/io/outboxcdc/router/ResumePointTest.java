@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,23 +17,37 @@ class ResumePointTest {
 
     private static final long LAST_COMMIT = 500;
 
-    /** It began before the last commit; the message and the first row of the COPY share an LSN. */
-    private static final List<Map<String, Object>> TRANSACTION = List.of(
-            offset("BEGIN", 100, 0),
-            offset("INSERT", 100, 1),
-            offset("INSERT", LAST_COMMIT, 1),
-            offset("MESSAGE", 700, 1),
-            offset("INSERT", 700, 1),
-            offset("INSERT", 700, 2),
-            offset("COMMIT", 900, 0));
-
+    /** The transaction began before the last commit; a message shares its LSN with the rows of a COPY, at any place among them. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
-    void ofTheTransactionThatWasBegunJustTheRestIsDelivered(int last) {
-        List<SourceRecord> records =
-                TRANSACTION.stream().map(ResumePointTest::record).toList();
+    @ValueSource(ints = {0, 1, 2})
+    void ofTheTransactionThatWasBegunJustTheRestIsDelivered(int rowsBeforeTheMessage) {
+        List<Map<String, Object>> offsets = new ArrayList<>(List.of(
+                offset("BEGIN", 100, 0),
+                offset("INSERT", 100, 1),
+                offset("INSERT", LAST_COMMIT, 1),
+                offset("INSERT", 700, 1),
+                offset("INSERT", 700, 2),
+                offset("COMMIT", 900, 0)));
+        offsets.add(3 + rowsBeforeTheMessage, offset("MESSAGE", 700, 1));
+        List<SourceRecord> records = new LsnTally()
+                .completed(offsets.stream().map(ResumePointTest::record).toList());
 
-        assertThat(at(TRANSACTION.get(last)).undelivered(records)).isEqualTo(records.subList(last + 1, records.size()));
+        for (int last = 0; last < records.size() - 1; last++) {
+            Map<String, ?> stored = records.get(last).sourceOffset();
+            assertThat(at(stored).undelivered(records))
+                    .as("after %s", stored)
+                    .isEqualTo(records.subList(last + 1, records.size()));
+        }
+    }
+
+    @Test
+    void anOffsetOfDebeziumsOwnClassLeavesOutNothingElseOfItsLsn() {
+        SourceRecord row = record(offset("INSERT", 700, 1));
+        SourceRecord message = record(offset("MESSAGE", 700, 1));
+
+        assertThat(at(row.sourceOffset()).undelivered(List.of(row, message))).containsExactly(message);
+        assertThat(at(message.sourceOffset()).undelivered(List.of(message, row)))
+                .containsExactly(row);
     }
 
     @ParameterizedTest

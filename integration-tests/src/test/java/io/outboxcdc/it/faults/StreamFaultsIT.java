@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -28,6 +29,8 @@ class StreamFaultsIT extends PipelineTrials {
     private static final Aggregate LONG_RUNNING = new Aggregate("slow", "a");
     private static final Aggregate QUICK = new Aggregate("quick", "b");
     private static final Aggregate BULK = new Aggregate("bulk", "c");
+    private static final Map<String, String> WITH_MESSAGES =
+            Map.of("message.prefix.include.list", "outbox", "transforms.outbox.message.prefix", "outbox");
 
     @Override
     FaultStack start() {
@@ -179,10 +182,10 @@ class StreamFaultsIT extends PipelineTrials {
     /** A message has the position of its end, which is also that of the row behind it. */
     @Test
     void rowsAndTransactionalMessagesByTurnsAreWholeAfterAKill() throws Exception {
-        stack.deployAnew(Map.of("message.prefix.include.list", "outbox", "transforms.outbox.message.prefix", "outbox"));
+        stack.deployAnew(WITH_MESSAGES);
         try (Trial trial = stack.trialWithoutLoad("rows and transactional messages by turns, SIGKILL")) {
             for (int round = 0; round < 2; round++) {
-                trial.committed(BULK, writeRowsAndMessages(60_000));
+                trial.committed(BULK, writeRowsAndMessages(60_000, ""));
                 awaitOutstandingBelow(trial, 57_000);
                 trial.hurt(() -> FaultStack.killAndStart(stack.worker()));
             }
@@ -193,7 +196,36 @@ class StreamFaultsIT extends PipelineTrials {
         }
     }
 
-    private List<UUID> writeRowsAndMessages(int events) throws Exception {
+    /** PostgreSQL then sends a row before the message that shares its LSN, so their order is judged apart. */
+    @Test
+    void rowsAndMessagesOfSubtransactionsComeOnceWhereverTheConnectorIsStopped() throws Exception {
+        Map<String, String> settings = new HashMap<>(WITH_MESSAGES);
+        settings.put("max.batch.size", "3");
+        stack.deployAnew(settings);
+        try (Trial trial = stack.trialWithoutLoad("rows and messages of subtransactions by turns, connector restart")) {
+            List<UUID> ids = writeRowsAndMessages(20_000, "EXCEPTION WHEN check_violation THEN RAISE;");
+            trial.committed(BULK, everyOther(ids, 0));
+            trial.committed(new Aggregate(BULK.type(), "rows"), everyOther(ids, 1));
+            for (int round = 0; round < 12; round++) {
+                trial.awaitOutstandingBelow(Math.max(1, trial.outstanding()));
+                trial.hurt(stack::restartConnector);
+            }
+            trial.hurt(() -> stack.deployAnew(WITH_MESSAGES));
+
+            assertThat(trial.finish()).matches(Outcome::keepsThePromise);
+        } finally {
+            stack.deployAnew(Map.of());
+        }
+    }
+
+    private static List<UUID> everyOther(List<UUID> ids, int first) {
+        return IntStream.iterate(first, n -> n < ids.size(), n -> n + 2)
+                .mapToObj(ids::get)
+                .toList();
+    }
+
+    /** A handler makes a subtransaction of each message. */
+    private List<UUID> writeRowsAndMessages(int events, String handler) throws Exception {
         List<UUID> ids = new ArrayList<>();
         try (Connection connection = stack.open();
                 Statement statement = connection.createStatement()) {
@@ -205,12 +237,15 @@ class StreamFaultsIT extends PipelineTrials {
                         IF as_row THEN
                             INSERT INTO public.outbox (id, aggregate_type, aggregate_id, payload) VALUES (event, 'bulk', 'c', '{}');
                         ELSE
-                            PERFORM pg_logical_emit_message(true, 'outbox',
-                                json_build_object('id', event, 'aggregate_type', 'bulk', 'aggregate_id', 'c', 'payload', 1)::text);
+                            BEGIN
+                                PERFORM pg_logical_emit_message(true, 'outbox',
+                                    json_build_object('id', event, 'aggregate_type', 'bulk', 'aggregate_id', 'c', 'payload', 1)::text);
+                            %s
+                            END;
                         END IF;
                         RETURN event;
                     END
-                    $$""");
+                    $$""".formatted(handler));
             try (ResultSet written = statement.executeQuery(
                     "SELECT pg_temp.write(n % 2 = 0) FROM generate_series(1, " + events + ") AS n")) {
                 while (written.next()) {

@@ -57,6 +57,25 @@ class PublicationIT extends EachPostgresVersion {
     }
 
     @Test
+    void aColumnIsDroppedInTheWayThatTheHintNamesAndDoesNotTakeTheOutboxAlong() throws SQLException {
+        assumeThat(version.isAtLeast(15)).as("column lists").isTrue();
+        database.apply();
+        database.run("ALTER TABLE outbox ADD COLUMN tenant text");
+        database.apply();
+
+        assertThatThrownBy(() -> database.run("ALTER TABLE outbox DROP COLUMN tenant CASCADE"))
+                .hasMessageContaining(REFUSED)
+                .hasMessageContaining("outbox.publish_created_at = on");
+        database.run(Events.INSERT);
+        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on"));
+        database.run(Events.INSERT, "ALTER TABLE outbox DROP COLUMN tenant", Events.INSERT);
+        database.apply();
+        database.run(Events.INSERT);
+
+        assertThat(database.insertsInSlot()).isEqualTo(4);
+    }
+
+    @Test
     void aRoleWithoutRightsOnTheOutboxDropsItsOwnPublications() throws SQLException {
         database.apply();
         database.run("CREATE ROLE shop LOGIN", "GRANT CREATE ON DATABASE " + database.name() + " TO shop");

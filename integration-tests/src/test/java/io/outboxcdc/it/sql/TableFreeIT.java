@@ -72,10 +72,31 @@ class TableFreeIT extends EachPostgresVersion {
                         "SELECT outbox_emit('Order', 'größe/7', NULL, '{\"total\": 1.10}', '{\"tenant\": \"acme\"}')")
                 .get(0);
 
-        assertThat(database.one("SELECT encode(substring(data FROM position('{'::bytea IN data)), 'escape')"
+        assertThat(database.one("SELECT encode(substring(data FROM position('{\"id'::bytea IN data)), 'escape')"
                         + " FROM pg_logical_slot_peek_binary_changes('outbox', NULL, NULL, 'proto_version', '1',"
-                        + " 'publication_names', 'outbox', 'messages', 'true') WHERE get_byte(data, 0) = ascii('M')"))
+                        + " 'publication_names', 'outbox', 'messages', 'true') WHERE get_byte(data, 0) = ascii('M')"
+                        + " AND position('{'::bytea IN substring(data FROM 11)) > 0"))
                 .contains(id, "\"event_type\" : null", "\"payload\" : {\"total\": 1.10}", "{\"tenant\": \"acme\"}");
+    }
+
+    @Test
+    void messagesAndRowsOfDifferentSubtransactionsKeepTheirOrder() throws SQLException {
+        apply();
+        String row =
+                "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES (gen_random_uuid(), 'a', '7', '\"n%d\"');";
+        String message = "SELECT outbox_emit('a', '7', 'x', '\"n%d\"');";
+        String inSavepoint = "SAVEPOINT s; %s RELEASE s;";
+
+        database.run(("BEGIN;" + row + inSavepoint.formatted(message) + row + message + inSavepoint.formatted(row)
+                        + inSavepoint.formatted(message) + inSavepoint.formatted(row) + "COMMIT")
+                .formatted(1, 2, 3, 4, 5, 6, 7));
+
+        assertThat(
+                        database.query(
+                                "SELECT substring(encode(data, 'escape') FROM '\"(n[0-9])\"')"
+                                        + " FROM pg_logical_slot_peek_binary_changes('outbox', NULL, NULL, 'proto_version', '1',"
+                                        + " 'publication_names', 'outbox', 'messages', 'true') WHERE encode(data, 'escape') ~ '\"n[0-9]\"'"))
+                .containsExactly("n1", "n2", "n3", "n4", "n5", "n6", "n7");
     }
 
     @Test

@@ -10,12 +10,12 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: a restart under Debezium 3.6 repeats the last row, or leaves out the rest of a COPY. */
-class RowCounterTest {
+class LsnTallyTest {
 
     private static final String ROW = "outbox.public.outbox.Envelope";
     private static final String HEARTBEAT = "io.debezium.connector.common.Heartbeat";
 
-    private final RowCounter counter = new RowCounter();
+    private final LsnTally tally = new LsnTally();
 
     @Test
     void rowsOfOneLsnAreCountedOverBatchesAndHeartbeatsAreNot() {
@@ -29,11 +29,11 @@ class RowCounterTest {
                 record(Map.of("messageType", "INSERT", "lsn", 1L, "lsn_events_processed", 5L), ROW),
                 record(Map.of("messageType", "COMMIT", "lsn", 2L), HEARTBEAT));
 
-        assertThat(counter.counted(records)).isEqualTo(records);
+        assertThat(tally.completed(records)).isEqualTo(records);
     }
 
     private List<Long> counts(SourceRecord... batch) {
-        return counter.counted(List.of(batch)).stream()
+        return tally.completed(List.of(batch)).stream()
                 .map(record -> (Long) record.sourceOffset().get("lsn_events_processed"))
                 .toList();
     }
