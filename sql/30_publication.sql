@@ -112,22 +112,25 @@ BEGIN
 END
 $publication$;
 
--- The function runs with the rights of whoever drops any publication or column. So it reads nothing that takes a right, and it stays
+-- The function runs with the rights of whoever drops anything. So it reads nothing that takes a right, and it stays
 -- with the role that may make event triggers: as its owner, outbox_owner could have a superuser run what it likes.
 DO $guard$
 DECLARE
     source constant text := $source$
 DECLARE
     publication text;
+    is_dropped boolean;
     slots text;
 BEGIN
-    -- DROP OWNED of the table takes it out of a publication that stays, and leaves no events to lose.
-    -- DROP COLUMN ... CASCADE of a listed column takes the whole table out.
-    SELECT member.address_args[1] INTO publication
-    FROM pg_event_trigger_dropped_objects() member
+    -- A listed column that goes by CASCADE, with its type or by itself, takes the whole table out of the publication.
+    -- Where the table goes and the publication stays, no event can be written any more.
+    SELECT member.address_args[1], gone.publication INTO publication, is_dropped
+    FROM pg_event_trigger_dropped_objects() member, LATERAL (
+        SELECT bool_or(object_type = 'publication' AND address_names = member.address_args) AS publication,
+            bool_or(object_type = 'table' AND address_names = member.address_names) AS outbox
+        FROM pg_event_trigger_dropped_objects()) gone
     WHERE member.object_type = 'publication relation' AND member.address_names = ARRAY['public', 'outbox']
-      AND (TG_TAG = 'ALTER TABLE' OR EXISTS (SELECT FROM pg_event_trigger_dropped_objects() dropped
-          WHERE dropped.object_type = 'publication' AND dropped.address_names = member.address_args));
+      AND (gone.publication OR NOT gone.outbox) AND TG_TAG <> 'ALTER PUBLICATION';
     IF NOT FOUND OR lower(current_setting('outbox.allow_publication_drop', true)) = 'on' THEN
         RETURN;
     END IF;
@@ -135,14 +138,16 @@ BEGIN
     SELECT string_agg(slot_name, ', ' ORDER BY slot_name) INTO slots
     FROM pg_replication_slots WHERE database = current_database() AND plugin = 'pgoutput';
     IF slots IS NOT NULL THEN
-        RAISE EXCEPTION 'publication % publishes public.outbox, and a slot may read it: %', publication, slots
+        RAISE EXCEPTION '% is refused: publication % publishes public.outbox, and a slot may read it: %', TG_TAG, publication, slots
             USING ERRCODE = 'object_in_use',
-                  DETAIL = 'Events that are written without it are not delivered, also when it is made anew.',
-                  HINT = CASE TG_TAG WHEN 'ALTER TABLE'
-                      THEN 'To drop a column, apply 30_publication.sql with outbox.publish_created_at = on, drop it '
-                          'without CASCADE, and apply the script again as before. '
-                      ELSE 'Change it by ALTER PUBLICATION. To give the pipeline up, drop the slot first. ' END ||
-                      'To drop it anyway: SET outbox.allow_publication_drop = on.';
+                  DETAIL = CASE WHEN is_dropped THEN 'It would drop the publication.'
+                      ELSE 'It would drop a published column, and with that take the outbox out of the publication.' END ||
+                      ' Events that are written then are not delivered, also when that is put right.',
+                  HINT = CASE WHEN is_dropped
+                      THEN 'To give the pipeline up, drop the slot first. Where no slot reads this publication: '
+                          'SET outbox.allow_publication_drop = on.'
+                      ELSE 'Apply 30_publication.sql with outbox.publish_created_at = on, drop the column, and apply the '
+                          'script again as before.' END || ' See docs/how-to/restore-a-publication.md.';
     END IF;
 END
 $source$;
@@ -161,8 +166,7 @@ BEGIN
     END IF;
     EXECUTE format('CREATE FUNCTION public.outbox_guard_publication() RETURNS event_trigger LANGUAGE plpgsql '
         'SET search_path = pg_catalog, pg_temp AS %L', source);
-    CREATE EVENT TRIGGER outbox_guard_publication ON sql_drop WHEN TAG IN ('DROP PUBLICATION', 'DROP OWNED', 'ALTER TABLE')
-        EXECUTE FUNCTION public.outbox_guard_publication();
+    CREATE EVENT TRIGGER outbox_guard_publication ON sql_drop EXECUTE FUNCTION public.outbox_guard_publication();
     -- Tools that load data set session_replication_role, which silences other triggers.
     ALTER EVENT TRIGGER outbox_guard_publication ENABLE ALWAYS;
 -- Tried, not asked of pg_roles: services let administrators who are no superusers make event triggers.

@@ -60,17 +60,24 @@ class PublicationIT extends EachPostgresVersion {
     void aColumnIsDroppedInTheWayThatTheHintNamesAndDoesNotTakeTheOutboxAlong() throws SQLException {
         assumeThat(version.isAtLeast(15)).as("column lists").isTrue();
         database.apply();
-        database.run("ALTER TABLE outbox ADD COLUMN tenant text");
+        database.run(
+                "CREATE SCHEMA shop",
+                "CREATE DOMAIN shop.tenant AS text",
+                "ALTER TABLE outbox ADD COLUMN tenant shop.tenant");
         database.apply();
 
-        assertThatThrownBy(() -> database.run("ALTER TABLE outbox DROP COLUMN tenant CASCADE"))
-                .hasMessageContaining(REFUSED)
-                .hasMessageContaining("outbox.publish_created_at = on");
+        for (String drop :
+                List.of("ALTER TABLE outbox DROP COLUMN tenant", "DROP DOMAIN shop.tenant", "DROP SCHEMA shop")) {
+            assertThatThrownBy(() -> database.run(drop + " CASCADE"))
+                    .as(drop)
+                    .hasMessageContaining(REFUSED)
+                    .hasMessageContaining("outbox.publish_created_at = on");
+        }
         database.run(Events.INSERT);
         database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on"));
         database.run(Events.INSERT, "ALTER TABLE outbox DROP COLUMN tenant", Events.INSERT);
         database.apply();
-        database.run(Events.INSERT);
+        database.run(Events.INSERT, "DROP SCHEMA shop CASCADE");
 
         assertThat(database.insertsInSlot()).isEqualTo(4);
     }

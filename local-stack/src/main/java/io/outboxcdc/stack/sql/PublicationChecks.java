@@ -22,7 +22,8 @@ final class PublicationChecks {
                 Code.PUBLICATION_MISSING,
                 publication(),
                 "it does not exist in database " + database,
-                "Apply sql/30_publication.sql before sql/40_slot.sql, or correct publication.name.");
+                "Apply sql/30_publication.sql before sql/40_slot.sql, or correct publication.name. Where it was there before,"
+                        + " stop the connector first, and follow docs/how-to/restore-a-publication.md.");
     }
 
     /** A table that does not exist is a finding already and not one of the publication. */

@@ -114,7 +114,8 @@ public record PublicationFacts(
                         .formatted(publication, table)
                 : "";
         return "Stop the connector, so that no new event overtakes those that were kept out." + unfilter
-                + " Apply 30_publication.sql. Then send again what is missing, by outboxctl slot recreate, and start the connector."
+                + " Apply 30_publication.sql. Then delete the connector's offsets, send again what is missing by"
+                + " outboxctl slot recreate --send-again-since, and start the connector."
                 + " Never drop a publication that a slot reads.";
     }
 }
