@@ -1,8 +1,11 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.client.ledger.Aggregate;
+import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
 import io.outboxcdc.stack.StackSize;
+import io.outboxcdc.stack.StackWorker;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -59,7 +62,13 @@ class ClusterFaultsIT extends PipelineTrials {
                     await().atMost(SOON).until(() -> joins(sleeper) > joins);
                     // With exactly once Kafka has to refuse that offset, and nothing may need mending.
                     if (profile == Profile.AT_LEAST_ONCE) {
-                        stack.mendAnOffsetThatWentBack(stack.stack().workers().get(0));
+                        StackWorker asked = stack.stack().workers().get(0);
+                        stack.mendAnOffsetThatWentBack(
+                                asked,
+                                () -> asked.rest()
+                                        .status(OutboxPipeline.CONNECTOR)
+                                        .filter(ConnectorStatus::hasFailed)
+                                        .isPresent());
                     }
                 });
             }

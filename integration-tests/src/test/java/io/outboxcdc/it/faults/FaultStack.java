@@ -7,7 +7,6 @@ import io.outboxcdc.monitor.core.StoredOffset;
 import io.outboxcdc.monitor.read.ConnectReader;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStart;
-import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.DeliverySign;
 import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.JvmProfile;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 import static org.awaitility.Awaitility.await;
@@ -202,8 +202,10 @@ final class FaultStack implements AutoCloseable {
     /**
      * What the page about alerts says of a connector that fails at an offset behind its slot, which nobody has touched. Returns when the
      * offset has stayed where it belongs for a while: a worker that wakes up learns late that the task is not its own any more.
+     *
+     * @param isNoticed whether a person has learnt that something is wrong
      */
-    void mendAnOffsetThatWentBack(StackWorker asked) {
+    void mendAnOffsetThatWentBack(StackWorker asked, Callable<Boolean> isNoticed) {
         ConnectReader offsets = TrialMonitor.reader(asked.url());
         await().atMost(DEPLOYMENT).during(Duration.ofSeconds(10)).until(() -> {
             Lsn confirmed =
@@ -211,10 +213,7 @@ final class FaultStack implements AutoCloseable {
             Optional<Lsn> offset = storedOffset(offsets);
             boolean behind = offset.filter(confirmed::isAfter).isPresent();
             ConnectRest connect = asked.rest();
-            if (behind
-                    && connect.status(OutboxPipeline.CONNECTOR)
-                            .filter(ConnectorStatus::hasFailed)
-                            .isPresent()) {
+            if (behind && isNoticed.call()) {
                 System.out.println("The offset went back to " + offset.get() + ", and the slot stands at " + confirmed);
                 connect.stop(OutboxPipeline.CONNECTOR);
                 connect.deleteOffsets(OutboxPipeline.CONNECTOR);

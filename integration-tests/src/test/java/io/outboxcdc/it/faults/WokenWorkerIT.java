@@ -8,6 +8,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,22 +52,32 @@ class WokenWorkerIT {
         }
     }
 
-    /** Nothing fences it here, so its task lives; it may store an offset that its successor had left behind. */
+    /** Nothing fences it here: it may store an offset that its successor had left behind, and only the monitor tells that its task has failed at it. */
     @Test
     void withAtLeastOnceItGoesOnAtTheLatestWhenItsOldOffsetIsDeleted() throws Exception {
         try (FaultStack stack = FaultStack.start(Profile.AT_LEAST_ONCE, new StackSize(1, 2));
-                Trial trial = stack.trial("worker SIGCONT when its successor has died")) {
+                Trial trial = stack.trial("worker SIGCONT when its successor has died, with the monitor")) {
             StackWorker sleeper = stack.workerOfTheTask();
             makeLeader(sleeper, stack, trial);
-            trial.fault(sleeper.process()::freeze);
-            trial.fault(() -> {
-                stack.workerOfTheTask().process().kill();
-                sleeper.process().thaw();
-                await().atMost(Duration.ofMinutes(3)).until(sleeper.rest()::isReady);
-                stack.mendAnOffsetThatWentBack(sleeper);
-            });
+            trial.leaveRestartsToTheMonitor();
+            try (SlotMonitor monitor = monitor(stack.stack().postgres(), sleeper)) {
+                trial.fault(sleeper.process()::freeze);
+                trial.fault(() -> {
+                    stack.workerOfTheTask().process().kill();
+                    sleeper.process().thaw();
+                    await().atMost(Duration.ofMinutes(3)).until(sleeper.rest()::isReady);
+                    stack.mendAnOffsetThatWentBack(
+                            sleeper, () -> status(monitor).contains("\"OFFSET_GAP\""));
+                });
+            }
 
             assertThat(trial.finish()).matches(Outcome::keepsThePromise);
+        }
+    }
+
+    private static String status(SlotMonitor monitor) throws IOException {
+        try (InputStream answer = monitor.url().resolve("/api/status").toURL().openStream()) {
+            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
