@@ -207,7 +207,7 @@ class StreamFaultsIT extends PipelineTrials {
             trial.committed(BULK, everyOther(ids, 0));
             trial.committed(new Aggregate(BULK.type(), "rows"), everyOther(ids, 1));
             for (int round = 0; round < 12; round++) {
-                trial.awaitOutstandingBelow(Math.max(1, trial.outstanding()));
+                awaitOutstandingBelow(trial, trial.outstanding());
                 trial.hurt(stack::restartConnector);
             }
             trial.hurt(() -> stack.deployAnew(WITH_MESSAGES));

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -29,35 +30,38 @@ class WokenWorkerIT {
     private Path folder;
 
     @Test
-    @SuppressWarnings("try") // the monitor acts by itself
     void theMonitorStartsATaskThatHasDiedUnseen() throws Exception {
-        try (FaultStack stack = FaultStack.start(Profile.EXACTLY_ONCE, new StackSize(1, 2));
-                Trial trial = stack.trial("worker SIGCONT when its successor has died, with the monitor")) {
+        try (FaultStack stack = FaultStack.start(Profile.EXACTLY_ONCE, new StackSize(1, 2))) {
             StackWorker sleeper = stack.workerOfTheTask();
-            makeLeader(sleeper, stack, trial);
-            trial.leaveRestartsToTheMonitor();
-            try (SlotMonitor monitor = monitor(stack.stack().postgres(), sleeper)) {
-                trial.fault(sleeper.process()::freeze);
-                trial.fault(() -> {
-                    stack.workerOfTheTask().process().kill();
-                    sleeper.process().thaw();
-                });
-            }
+
+            Outcome outcome = wakeWhenItsSuccessorHasDied(stack, sleeper, monitor -> {});
 
             assertThat(Files.readAllLines(sleeper.process().log()).stream()
                             .filter(line -> line.contains("to config topic")))
                     .as("refusals of the former leader")
                     .isNotEmpty();
-            assertThat(trial.finish()).matches(Outcome::keepsThePromise);
+            assertThat(outcome).matches(Outcome::keepsThePromise);
         }
     }
 
     /** Nothing fences it here: it may store an offset that its successor had left behind, and only the monitor tells that its task has failed at it. */
     @Test
     void withAtLeastOnceItGoesOnAtTheLatestWhenItsOldOffsetIsDeleted() throws Exception {
-        try (FaultStack stack = FaultStack.start(Profile.AT_LEAST_ONCE, new StackSize(1, 2));
-                Trial trial = stack.trial("worker SIGCONT when its successor has died, with the monitor")) {
+        try (FaultStack stack = FaultStack.start(Profile.AT_LEAST_ONCE, new StackSize(1, 2))) {
             StackWorker sleeper = stack.workerOfTheTask();
+
+            Outcome outcome = wakeWhenItsSuccessorHasDied(stack, sleeper, monitor -> {
+                await().atMost(Duration.ofMinutes(3)).until(sleeper.rest()::isReady);
+                stack.mendAnOffsetThatWentBack(sleeper, () -> status(monitor).contains("\"OFFSET_GAP\""));
+            });
+
+            assertThat(outcome).matches(Outcome::keepsThePromise);
+        }
+    }
+
+    private Outcome wakeWhenItsSuccessorHasDied(FaultStack stack, StackWorker sleeper, Consumer<SlotMonitor> person)
+            throws Exception {
+        try (Trial trial = stack.trial("worker SIGCONT when its successor has died, with the monitor")) {
             makeLeader(sleeper, stack, trial);
             trial.leaveRestartsToTheMonitor();
             try (SlotMonitor monitor = monitor(stack.stack().postgres(), sleeper)) {
@@ -65,13 +69,10 @@ class WokenWorkerIT {
                 trial.fault(() -> {
                     stack.workerOfTheTask().process().kill();
                     sleeper.process().thaw();
-                    await().atMost(Duration.ofMinutes(3)).until(sleeper.rest()::isReady);
-                    stack.mendAnOffsetThatWentBack(
-                            sleeper, () -> status(monitor).contains("\"OFFSET_GAP\""));
+                    person.accept(monitor);
                 });
             }
-
-            assertThat(trial.finish()).matches(Outcome::keepsThePromise);
+            return trial.finish();
         }
     }
 
