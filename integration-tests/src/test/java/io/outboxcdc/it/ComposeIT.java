@@ -3,6 +3,7 @@ package io.outboxcdc.it;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.stack.ConnectRest;
+import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,7 +68,7 @@ class ComposeIT {
                     Duration.between(begin, Instant.now()).toSeconds());
             assertThat(event).contains("outbox.event.order", "42", "OrderPlaced");
         } catch (Exception | AssertionError e) {
-            String logs = stack.run("docker compose ps; docker compose logs --tail 30");
+            String logs = stack.lastWords();
             stack.close();
             throw new AssertionError(logs, e);
         }
@@ -82,6 +83,14 @@ class ComposeIT {
     void theCommandOfTheReadmeShowsEventsAndWhatBecameOfThem() throws Exception {
         assertThat(stack.run(shown("README.md", "docker compose run")))
                 .contains("outbox.event.order", "10 events: 0 lost, 0 duplicated, 0 out of order");
+    }
+
+    /** Others pass the restarts below most times, and now and then leave a transaction open for which the worker waits for ever. */
+    @Test
+    void theBrokerIsOneThatEndsEveryTransaction() throws Exception {
+        eventually(() -> assertThat(stack.run("docker compose logs connector")).contains("Connector outbox delivers."));
+
+        assertThat(stack.run("docker compose logs connector")).doesNotContain("KAFKA_20734");
     }
 
     @Test
@@ -172,7 +181,7 @@ class ComposeIT {
         try {
             fault.run();
         } catch (Throwable e) {
-            throw new AssertionError(stack.run("docker compose ps"), e);
+            throw new AssertionError(stack.lastWords(), e);
         } finally {
             goOn.set(false);
             writer.join();
@@ -181,6 +190,8 @@ class ComposeIT {
         UUID last = insertWhenItIsUp(outbox);
         try (Topics topics = new Topics(stack.bootstrapServers())) {
             topics.await("outbox.event.shipment", last, RECOVERY);
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(stack.lastWords(), e);
         }
         assertThat(stack.run(shown("docker compose exec -T monitor outboxctl verify")))
                 .contains("Clean:");

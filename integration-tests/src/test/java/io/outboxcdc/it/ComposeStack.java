@@ -77,6 +77,11 @@ final class ComposeStack implements AutoCloseable {
         return run("docker inspect -f '{{.State.StartedAt}} {{.State.Health.Status}}' " + container(service));
     }
 
+    /** The end of each log, and how the containers are: they are gone when somebody reads why a test failed. */
+    String lastWords() throws IOException, InterruptedException {
+        return run("docker compose logs --tail 30; docker compose ps");
+    }
+
     private String container(String service) throws IOException, InterruptedException {
         return run("docker compose ps -q " + service).strip();
     }
