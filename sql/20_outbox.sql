@@ -59,6 +59,10 @@ BEGIN
         -- Old rows are deleted by it.
         CREATE INDEX outbox_created_at ON public.outbox (created_at);
     END IF;
+    -- The settings of upkeep outlast an outbox that was dropped.
+    IF to_regclass('public.outbox_upkeep') IS NOT NULL THEN
+        EXECUTE 'UPDATE public.outbox_upkeep SET partition_by = $1' USING nullif(partition_by, 'none');
+    END IF;
 END
 $outbox$;
 

@@ -30,6 +30,21 @@ class PartitionRangesIT extends EachPostgresVersion {
     }
 
     @Test
+    void anOutboxThatIsDroppedAndMadeAnewIsPartitionedAsIsAskedThen() throws Exception {
+        Upkeep.of(database, "none");
+        for (String partitionBy : List.of("day", "hour", "none", "hour", "day")) {
+            database.run("DROP TABLE outbox CASCADE");
+
+            Upkeep.of(database, partitionBy);
+
+            assertThat(database.one("SELECT coalesce(partition_by, 'none') FROM outbox_upkeep"))
+                    .isEqualTo(partitionBy);
+            database.run("INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload)"
+                    + " VALUES (gen_random_uuid(), 'order', '42', 'OrderPlaced', '{}')");
+        }
+    }
+
+    @Test
     void aPartitionHasItsRangeWhateverTheServerMakesOfTimes() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");
         // CST is a time in America for PostgreSQL, and in China for its people.
