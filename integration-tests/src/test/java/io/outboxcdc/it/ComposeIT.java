@@ -189,6 +189,8 @@ class ComposeIT {
 
         UUID last = insertWhenItIsUp(outbox);
         try (Topics topics = new Topics(stack.bootstrapServers())) {
+            // A client gives up after a minute, and on a busy machine the broker takes longer to start.
+            eventually(topics::names);
             topics.await("outbox.event.shipment", last, RECOVERY);
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(stack.lastWords(), e);
