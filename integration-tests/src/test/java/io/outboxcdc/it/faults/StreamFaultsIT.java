@@ -203,12 +203,17 @@ class StreamFaultsIT extends PipelineTrials {
         settings.put("max.batch.size", "3");
         stack.deployAnew(settings);
         try (Trial trial = stack.trialWithoutLoad("rows and messages of subtransactions by turns, connector restart")) {
-            List<UUID> ids = writeRowsAndMessages(20_000, "EXCEPTION WHEN check_violation THEN RAISE;");
-            trial.committed(BULK, everyOther(ids, 0));
-            trial.committed(new Aggregate(BULK.type(), "rows"), everyOther(ids, 1));
-            for (int round = 0; round < 12; round++) {
-                awaitOutstandingBelow(trial, trial.outstanding());
-                trial.hurt(stack::restartConnector);
+            // How many restarts one transaction lasts for depends on the profile and on the machine.
+            for (int round = 0, restarts = 0; restarts < 12; round++) {
+                assertThat(round - restarts)
+                        .as("times that all had arrived before a restart could meet it")
+                        .isLessThan(12);
+                long waiting = trial.outstanding();
+                trial.awaitOutstandingBelow(waiting > 0 ? waiting : commitSubtransactions(trial));
+                if (trial.outstanding() > 0) {
+                    trial.hurt(stack::restartConnector);
+                    restarts++;
+                }
             }
             trial.hurt(() -> stack.deployAnew(WITH_MESSAGES));
 
@@ -216,6 +221,14 @@ class StreamFaultsIT extends PipelineTrials {
         } finally {
             stack.deployAnew(Map.of());
         }
+    }
+
+    /** How many events that were. */
+    private int commitSubtransactions(Trial trial) throws Exception {
+        List<UUID> ids = writeRowsAndMessages(20_000, "EXCEPTION WHEN check_violation THEN RAISE;");
+        trial.committed(BULK, everyOther(ids, 0));
+        trial.committed(new Aggregate(BULK.type(), "rows"), everyOther(ids, 1));
+        return ids.size();
     }
 
     private static List<UUID> everyOther(List<UUID> ids, int first) {
