@@ -10,9 +10,9 @@ import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Faults of all kinds at random under 1,000 events a second, or what the machine can write, for thirty minutes, half of
- * them with each profile. Other values: {@code -Doutbox.faults.minutes=...}, and {@code -Doutbox.faults.seed=...} as it
- * was printed.
+ * Faults of all kinds at random under 1,000 events a second, or what the machine can write, for thirty minutes with
+ * each profile. Other values: {@code -Doutbox.faults.minutes=...}, and {@code -Doutbox.faults.seed=...} as it was
+ * printed.
  */
 @Tag("faults")
 @Tag("alone")
@@ -64,8 +64,7 @@ class SoakIT {
     private static Outcome soak(FaultStack stack, Wire wire) throws Exception {
         try (Trial trial = stack.trial("faults of all kinds at random", TRANSACTIONS_PER_SECOND)) {
             Random random = new Random(trial.seed());
-            long end = System.nanoTime()
-                    + LENGTH.dividedBy(Profile.values().length).toNanos();
+            long end = System.nanoTime() + LENGTH.toNanos();
             while (System.nanoTime() < end) {
                 Mishap mishap = Mishap.values()[random.nextInt(Mishap.values().length)];
                 System.out.println(mishap);
