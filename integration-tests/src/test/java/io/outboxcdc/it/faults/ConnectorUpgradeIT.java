@@ -1,39 +1,52 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.DocumentedBlocks;
 import io.outboxcdc.it.Shell;
-import io.outboxcdc.it.TestHome;
-import org.apache.commons.io.FileUtils;
+import io.outboxcdc.it.faults.WorkerInstallation.Software;
+import io.outboxcdc.stack.ConnectorPlugin;
+import io.outboxcdc.stack.OutboxPipeline;
+import io.outboxcdc.stack.StackSize;
+import io.outboxcdc.stack.StackWorker;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The worker gets another version of Debezium, as docs/how-to/upgrade-debezium-and-connect.md says. What would break: the new
- * version does not understand the position that the old one has stored, and begins elsewhere.
+ * Two workers get another version of Debezium or of Kafka Connect, one after the other, as the how-to says. What would break: the
+ * new version does not understand the position that the old one has stored and begins elsewhere, or the two do not form a group.
  */
 @Tag("faults")
 class ConnectorUpgradeIT {
 
-    private static final String CURRENT = "smt-outbox-router/target/debezium/" + System.getProperty("debezium.version");
-    private static final String EARLIER = "integration-tests/target/debezium-earlier";
+    private static final String PAGE = "docs/how-to/upgrade-debezium-and-connect.md";
+    private static final Duration SOON = Duration.ofMinutes(3);
+    private static final Pattern REFUSAL = Pattern.compile("(?m)^  \\[(\\S+)] ");
 
-    @TempDir
-    private Path plugins;
+    /** Of the shipped files, which the earlier Debezium does not declare. */
+    private static final List<String> NEW_SETTINGS = List.of("event.converting.failure.handling.mode");
 
     @ParameterizedTest
-    @EnumSource
-    void anotherVersionOfDebeziumGoesOnWhereTheLastOneWas(Profile profile) throws Exception {
-        install(EARLIER);
-        try (FaultStack stack = FaultStack.startWithPlugins(plugins, profile);
-                Trial trial = stack.trial("upgrade of Debezium, and back")) {
-            trial.fault(() -> exchange(stack, CURRENT));
-            trial.fault(() -> exchange(stack, EARLIER));
+    @CsvSource({"DEBEZIUM, EXACTLY_ONCE", "DEBEZIUM, AT_LEAST_ONCE", "CONNECT, EXACTLY_ONCE", "CONNECT, AT_LEAST_ONCE"})
+    void anotherVersionGoesOnWhereTheLastOneWas(Software software, Profile profile, @TempDir Path home)
+            throws Exception {
+        WorkerInstallation installation = WorkerInstallation.in(home);
+        installation.installEarlier(software);
+        try (FaultStack stack = FaultStack.startIn(home, profile, new StackSize(1, 2));
+                Trial trial = stack.trial("upgrade of %s on two workers, and back".formatted(software.label))) {
+            installation.installCurrent(software);
+            startEachWorkerAnew(stack, trial, software, profile, List.of());
+            installation.installEarlier(software);
+            startEachWorkerAnew(
+                    stack, trial, software, profile, software == Software.DEBEZIUM ? NEW_SETTINGS : List.of());
 
             Outcome outcome = trial.finish();
             assertThat(outcome).matches(Outcome::keepsThePromise);
@@ -41,18 +54,44 @@ class ConnectorUpgradeIT {
         }
     }
 
-    private void exchange(FaultStack stack, String version) throws Exception {
-        stack.worker().stop();
-        install(version);
-        stack.worker().start();
+    private static void startEachWorkerAnew(
+            FaultStack stack, Trial trial, Software software, Profile profile, List<String> unknownSettings)
+            throws Exception {
+        List<StackWorker> workers = stack.stack().workers();
+        String former = version(software, workers.get(0));
+        for (StackWorker worker : workers) {
+            assertThat(version(software, worker)).isEqualTo(former);
+            trial.fault(worker.process()::stop);
+            worker.process().start();
+            worker.rest().awaitRunning(OutboxPipeline.CONNECTOR, SOON);
+            assertThat(version(software, worker)).isNotEqualTo(former);
+            assertThat(settingsRefusedBy(worker, stack, profile)).isEqualTo(unknownSettings);
+        }
     }
 
-    private void install(String version) throws Exception {
-        FileUtils.cleanDirectory(plugins.toFile());
-        Shell.run(
-                "cp -r \"$DEBEZIUM/debezium-connector-postgres\" \"$PLUGINS\""
-                        + " && cp \"smt-outbox-router/target/smt-outbox-router-$VERSION.jar\""
-                        + " \"$PLUGINS/debezium-connector-postgres\"",
-                Map.of("DEBEZIUM", version, "PLUGINS", plugins.toString(), "VERSION", TestHome.projectVersion()));
+    /** By the page's command, which may fail for nothing else. */
+    private static List<String> settingsRefusedBy(StackWorker worker, FaultStack stack, Profile profile)
+            throws Exception {
+        String command =
+                DocumentedBlocks.of(PAGE, "sh").get(0).strip().replace(Profile.EXACTLY_ONCE.file(), profile.file());
+        String output = Shell.run(
+                command + " || echo FAILED",
+                Map.of(
+                        "CONNECT_URL",
+                        worker.url().toString(),
+                        "JDBC_URL",
+                        stack.stack().postgres().jdbcUrl()));
+        List<String> refused =
+                REFUSAL.matcher(output).results().map(found -> found.group(1)).toList();
+        assertThat(output.endsWith("FAILED\n")).as(output).isEqualTo(!refused.isEmpty());
+        return refused;
+    }
+
+    private static String version(Software software, StackWorker worker) {
+        return worker.rest().plugins().stream()
+                .filter(plugin -> plugin.className().equals(software.plugin))
+                .map(ConnectorPlugin::version)
+                .findFirst()
+                .orElseThrow();
     }
 }

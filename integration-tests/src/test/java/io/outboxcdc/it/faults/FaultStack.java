@@ -26,7 +26,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,23 +68,16 @@ final class FaultStack implements AutoCloseable {
         return start(profile, TestHome.options().withGivenPostgres(database), new GivenDatabaseConsent(true, false));
     }
 
-    /** With a folder of the test's own as the worker's plugin path. */
-    static FaultStack startWithPlugins(Path plugins, Profile profile) {
-        return start(profile, TestHome.options(), GivenDatabaseConsent.NONE, Map.of("plugin.path", plugins.toString()));
+    /** With a root folder of the test's own. */
+    static FaultStack startIn(Path home, Profile profile, StackSize size) {
+        return start(profile, StackOptions.of(home).withSize(size), GivenDatabaseConsent.NONE);
     }
 
     private static FaultStack start(Profile profile, StackOptions options, GivenDatabaseConsent consent) {
-        return start(profile, options, consent, Map.of());
-    }
-
-    private static FaultStack start(
-            Profile profile, StackOptions options, GivenDatabaseConsent consent, Map<String, String> workerSettings) {
-        Map<String, String> worker = new HashMap<>(profile.workerSettings());
-        worker.putAll(workerSettings);
         FaultStack stack = new FaultStack(
                 profile,
                 OutboxPipeline.startWithoutConnector(
-                        options.withWorkerSettings(worker), consent, StartupProgress.SILENT));
+                        options.withWorkerSettings(profile.workerSettings()), consent, StartupProgress.SILENT));
         try {
             // RUNNING alone would let a test alter the connector before it reads, and take the former task for the
             // altered one.

@@ -18,6 +18,11 @@ enum Profile {
         this.file = file;
     }
 
+    /** Its name in {@code connector-configs}. */
+    String file() {
+        return file;
+    }
+
     /** A worker with exactly-once support runs each source task exactly-once, whatever the connector's file says. */
     Map<String, String> workerSettings() {
         return this == EXACTLY_ONCE ? Map.of() : Map.of("exactly.once.source.support", "disabled");

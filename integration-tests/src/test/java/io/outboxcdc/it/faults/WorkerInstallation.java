@@ -1,0 +1,118 @@
+package io.outboxcdc.it.faults;
+
+import io.outboxcdc.it.TestHome;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A root folder for a stack whose workers can be given other software. It holds nothing but references to jars, which a worker
+ * resolves when it starts: one that runs keeps what it has, as on a machine of its own.
+ */
+record WorkerInstallation(Path home) {
+
+    private static final String RUNTIME = "local-stack/target/runtime";
+
+    /** With the software of the project's own stack. */
+    static WorkerInstallation in(Path home) throws IOException {
+        for (String shared : List.of("connector-configs", "local-broker", "sql")) {
+            Files.createSymbolicLink(home.resolve(shared), TestHome.path().resolve(shared));
+        }
+        WorkerInstallation installation = new WorkerInstallation(home);
+        for (Software software : Software.values()) {
+            installation.install(software, software.current);
+        }
+        return installation;
+    }
+
+    void installEarlier(Software software) throws IOException {
+        install(software, software.earlier);
+    }
+
+    void installCurrent(Software software) throws IOException {
+        install(software, software.current);
+    }
+
+    private void install(Software software, String folder) throws IOException {
+        List<Path> jars = filesIn(TestHome.path().resolve(folder)).stream()
+                .filter(file -> file.toString().endsWith(".jar"))
+                .toList();
+        switch (software) {
+            case DEBEZIUM -> linkPlugin(jars);
+            case CONNECT -> referToClassPath(jars);
+        }
+    }
+
+    private void linkPlugin(List<Path> jars) throws IOException {
+        Path plugin = emptied("plugins/debezium-connector-postgres");
+        Path router = TestHome.path()
+                .resolve("smt-outbox-router/target/smt-outbox-router-%s.jar".formatted(TestHome.projectVersion()));
+        for (Path jar : Stream.concat(jars.stream(), Stream.of(router)).toList()) {
+            Files.createSymbolicLink(plugin.resolve(jar.getFileName()), jar);
+        }
+    }
+
+    /** A stack lists the jars of its workers once, and their names hold the version. */
+    private void referToClassPath(List<Path> jars) throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes()
+                .put(
+                        Attributes.Name.CLASS_PATH,
+                        jars.stream().map(jar -> jar.toUri().toASCIIString()).collect(Collectors.joining(" ")));
+        new JarOutputStream(Files.newOutputStream(emptied("connect").resolve("kafka.jar")), manifest).close();
+    }
+
+    private Path emptied(String name) throws IOException {
+        Path folder = Files.createDirectories(home.resolve(RUNTIME).resolve(name));
+        for (Path file : filesIn(folder)) {
+            Files.delete(file);
+        }
+        return folder;
+    }
+
+    private static List<Path> filesIn(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.sorted().toList();
+        }
+    }
+
+    /** What a worker is made of, and where the build has put two versions of it. */
+    enum Software {
+        DEBEZIUM(
+                "Debezium",
+                "io.debezium.connector.postgresql.PostgresConnector",
+                "integration-tests/target/debezium-earlier/debezium-connector-postgres",
+                "smt-outbox-router/target/debezium/%s/debezium-connector-postgres"
+                        .formatted(System.getProperty("debezium.version"))),
+
+        /** The broker's Kafka is an earlier one, and its tools bring a whole worker along. */
+        CONNECT(
+                "Kafka Connect",
+                "org.apache.kafka.connect.json.JsonConverter",
+                "local-broker/target/kafka",
+                RUNTIME + "/connect");
+
+        final String label;
+
+        /** A plugin that has the version of the whole. */
+        final String plugin;
+
+        private final String earlier;
+        private final String current;
+
+        Software(String label, String plugin, String earlier, String current) {
+            this.label = label;
+            this.plugin = plugin;
+            this.earlier = earlier;
+            this.current = current;
+        }
+    }
+}
