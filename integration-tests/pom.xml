@@ -15,7 +15,7 @@
   <properties>
     <it.groups/>
     <it.forks>3</it.forks>
-    <it.excluded.groups>benchmark | docker | faults</it.excluded.groups>
+    <it.excluded.groups>benchmark | docker | (faults &amp; !also-faults)</it.excluded.groups>
   </properties>
 
   <dependencies>

@@ -3,6 +3,7 @@ package io.outboxcdc.it.faults;
 import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.it.OutboxTable;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
@@ -39,6 +40,7 @@ class StreamFaultsIT extends PipelineTrials {
 
     /** A transaction that began before others committed, with a position confirmed in between, and a restart. */
     @Test
+    @Tag("also-faults")
     void anOpenTransactionIsWholeAfterARestartBetweenItsRows() throws Exception {
         try (Trial trial = stack.trialWithoutLoad("restart within an open transaction")) {
             for (int round = 0; round < 5; round++) {
@@ -66,6 +68,7 @@ class StreamFaultsIT extends PipelineTrials {
 
     /** The rows of a COPY share a position in the WAL, provided that they bring their {@code created_at} along. */
     @Test
+    @Tag("also-faults")
     void aCopyIsWholeAfterAKillInItsMiddle() throws Exception {
         try (Trial trial = stack.trialWithoutLoad("COPY with a worker SIGKILL")) {
             for (int round = 0; round < 3; round++) {
@@ -129,6 +132,7 @@ class StreamFaultsIT extends PipelineTrials {
     }
 
     @Test
+    @Tag("also-faults")
     void aPreparedTransactionArrivesWhenItIsCommittedAndNotBefore() throws Exception {
         stack.execute("ALTER SYSTEM SET max_prepared_transactions = 10");
         stack.postgres().stop();
