@@ -31,7 +31,7 @@ public final class StateDecision {
     /** Decides with these thresholds. */
     public StateDecision(Thresholds thresholds) {
         this.thresholds = thresholds;
-        questions.add((sample, found) -> isLost(found));
+        questions.add((sample, found) -> isLost(sample, found));
         questions.add((sample, found) -> isOffsetAhead(sample));
         questions.add((sample, found) -> hasOffsetGap(sample));
         questions.add(StateDecision::isPublicationBroken);
@@ -85,7 +85,7 @@ public final class StateDecision {
                 .orElseGet(() -> new StateFinding(SlotState.OK, "the reader is up to date", ""));
     }
 
-    private static Optional<StateFinding> isLost(Found found) {
+    private static Optional<StateFinding> isLost(Observation sample, Found found) {
         if (!found.slot.isLost()) {
             return Optional.empty();
         }
@@ -100,7 +100,7 @@ public final class StateDecision {
         return finding(
                 SlotState.LOST,
                 "the slot can never be read again: " + why,
-                "Stop the connector, make slot and connector anew, and send again what the outbox still has.");
+                "Stop the connector, delete its offsets, and send the events again: " + sendAgain(sample));
     }
 
     private static Optional<StateFinding> isOffsetAhead(Observation sample) {
@@ -150,8 +150,9 @@ public final class StateDecision {
                 "the slot was gone, and another one was made in its place at " + gap.slot()
                         + ", while its reader had got up to " + gap.offset() + ": events in " + Words.bytes(gap.bytes())
                         + " of WAL are not delivered, unless they were sent again",
-                "Stop the connector, delete its offsets, and send the events again: " + sendAgain(sample)
-                        + " If they were, register the slot: DELETE FROM outbox_slot WHERE slot_name = '"
+                "If outboxctl slot recreate is sending them again, or has just done so, this ends by itself. If not, stop the"
+                        + " connector, delete its offsets, and send the events again: " + sendAgain(sample)
+                        + " If they were sent by hand, register the slot: DELETE FROM outbox_slot WHERE slot_name = '"
                         + sample.expected().slot() + "', then apply 50_grants.sql.");
     }
 

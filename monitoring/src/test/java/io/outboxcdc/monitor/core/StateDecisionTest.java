@@ -7,6 +7,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import static io.outboxcdc.monitor.core.SampleBuilder.MB;
@@ -197,6 +198,34 @@ class StateDecisionTest {
 
         assertThat(found.state()).isEqualTo(state);
         assertThat(found.cause()).contains(cause);
+    }
+
+    @ParameterizedTest
+    @MethodSource("losses")
+    void whereEventsAreMissingTheCommandThatSendsThemAgainIsNamed(SampleBuilder sample) {
+        assertThat(DECISION.of(sample.build()).next()).contains("outboxctl slot recreate --send-again-since");
+    }
+
+    static Stream<SampleBuilder> losses() {
+        return Stream.of(
+                healthy().slotMissing(),
+                healthy().walStatus("lost"),
+                healthy().inactive().invalidated("idle_timeout"),
+                healthy().offsetAgainstHead(-3 * MB),
+                madeAnew());
+    }
+
+    /** What would break: a second person on call stops the connector that the first one has just got going. */
+    @Test
+    void aSlotThatWasMadeAnewMayBeARepairAtWork() {
+        assertThat(DECISION.of(madeAnew().build()).next())
+                .startsWith("If outboxctl slot recreate is sending them again")
+                .contains("this ends by itself");
+    }
+
+    private static SampleBuilder madeAnew() {
+        Gap gap = new Gap(healthy().server().head(), new Lsn(1), true);
+        return healthy().after(Optional.of(new Mismatch(Optional.of(gap), Optional.empty(), false, Optional.empty())));
     }
 
     /** What would break: a slot is lost while people look at its publication only. */
