@@ -73,6 +73,7 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         VerifyOptions options = arguments.options(kafka.client(), topics.topics());
+        requireAPlaceForTheJson();
         PrintWriter out = command.commandLine().getOut();
         VerifyProgress progress = new VerifyProgress(command.commandLine().getErr());
         Report report = new Report();
@@ -92,6 +93,18 @@ final class VerifyCommand implements Callable<Integer> {
             }
         } catch (CannotVerifyException | UncheckedIOException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Before the comparison, which may take long, and whose result would be gone. */
+    private void requireAPlaceForTheJson() {
+        if (json == null || json.equals(STANDARD_OUTPUT)) {
+            return;
+        }
+        Path file = Path.of(json).toAbsolutePath();
+        Path folder = file.getParent();
+        if (folder == null || !Files.isDirectory(folder) || Files.isDirectory(file)) {
+            throw UsageError.of(command, "--json is " + json + "; name a file in a folder that exists.");
         }
     }
 

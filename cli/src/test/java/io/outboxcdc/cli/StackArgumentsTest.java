@@ -64,6 +64,8 @@ class StackArgumentsTest {
                 verify("--order-by: 'payload:v' is no source", "--order-by", "payload:v"),
                 verify("--topics: '[' is no regular expression", "--topics", "["),
                 verify("--kafka-config: the file no.file cannot be read", "--kafka-config", "no.file"),
+                verify("--json is no.folder/verify.json", "--json", "no.folder/verify.json"),
+                verify("--json is src", "--json", "src"),
                 verify("--temp-folder is no.folder", "--temp-folder", "no.folder"));
     }
 

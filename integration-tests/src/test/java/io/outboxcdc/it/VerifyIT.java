@@ -106,6 +106,19 @@ class VerifyIT {
                 .isZero();
     }
 
+    /** What would break: somebody sends events again that are in a topic which was not read. */
+    @Test
+    void lossesAreSaidToDependOnTheTopicsThatWereNamed() throws Exception {
+        insertAndAwait(OutboxRow.of("named"));
+        UUID elsewhere = insertAndAwait(OutboxRow.of("unnamed"));
+
+        VerifyRun run =
+                verify("--topics", "outbox.event.named", "--aggregate-type", "named", "--aggregate-type", "unnamed");
+
+        assertThat(run.ids("lost")).containsExactly(elsewhere.toString());
+        assertThat(run.process().output()).contains("Only topics that match outbox.event.named were read");
+    }
+
     /** What would break: the rows that were never delivered are in no query of the outbox any more, and all is said to be clean. */
     @Test
     void whatUpkeepHasTakenOffUnreadLeavesTheResultUndecided() throws Exception {
@@ -219,27 +232,19 @@ class VerifyIT {
             connection.commit();
         }
 
-        VerifyRun run = verify("--aggregate-type", "long", "--since", since.toString());
+        for (String order : List.of("commit-time", "none", "aggregate_id")) {
+            VerifyRun run = verify("--aggregate-type", "long", "--since", since.toString(), "--order-by", order);
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(CLEAN);
-        assertThat(run.process().output()).containsPattern("rows compared +1\\b");
+            assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(CLEAN);
+            assertThat(run.process().output()).containsPattern("rows compared +1\\b");
+        }
     }
 
     /** What would break: events are sent again that are in Kafka, behind somebody else's transaction. */
     @Test
     void whatLiesBehindAnOpenTransactionIsOnItsWay() throws Exception {
         insertAndAwait(OutboxRow.of("behind").key("b1"));
-        Map<String, Object> settings = Map.of(
-                ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                pipeline.stack().bootstrapServers(),
-                ProducerConfig.TRANSACTIONAL_ID_CONFIG,
-                "somebody-else");
-        try (KafkaProducer<String, String> other =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            other.initTransactions();
-            other.beginTransaction();
-            other.send(new ProducerRecord<>("outbox.event.behind", "b1", "not an event"))
-                    .get();
+        try (KafkaProducer<String, String> other = openTransaction("outbox.event.behind", "b1")) {
             String waiting = outbox.insert(OutboxRow.of("behind").key("b1")).toString();
 
             VerifyRun run = verify("--aggregate-type", "behind", "--grace", "5s");
@@ -250,6 +255,53 @@ class VerifyIT {
             other.abortTransaction();
         }
         assertThat(verify("--aggregate-type", "behind").exitCode()).isEqualTo(CLEAN);
+    }
+
+    /** What would break: all is called clean, and a repeat lies where nothing can be read yet. */
+    @Test
+    void aTopicThatCannotBeReadToItsEndIsNotClean() throws Exception {
+        String id = insertAndAwait(OutboxRow.of("hidden").key("1")).toString();
+        try (KafkaProducer<String, String> other = openTransaction("outbox.event.hidden", "1")) {
+            send("outbox.event.hidden", id);
+
+            VerifyRun run = verify("--aggregate-type", "hidden", "--grace", "5s");
+
+            assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+            other.abortTransaction();
+        }
+        assertThat(verify("--aggregate-type", "hidden").ids("duplicated")).containsExactly(id);
+    }
+
+    /** What would break: an event is called lost, and sent again, that is in a topic which was not there at first. */
+    @Test
+    void anOpenTransactionIsWaitedForAlsoInATopicThatIsMadeMeanwhile() throws Exception {
+        insertAndAwait(OutboxRow.of("earlier"));
+        pipeline.stack().connect().stop(OutboxPipeline.CONNECTOR);
+        await().atMost(SOON).until(() -> outbox.slotIsFree());
+        outbox.insert(OutboxRow.of("fresh").key("1"));
+        Outboxctl waiting = start(url(MONITOR), "--aggregate-type", "fresh", "--grace", "180s");
+        await().atMost(SOON).until(() -> waiting.errors().contains("waiting for slot"));
+
+        try (KafkaProducer<String, String> other = openTransaction("outbox.event.fresh", "1")) {
+            pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
+            await().atMost(SOON)
+                    .until(() -> waiting.everything().matches("(?s).*(open transactions in|rows compared).*"));
+            other.abortTransaction();
+        }
+
+        assertThat(waiting.awaitExit(RUN)).as(waiting.everything()).isEqualTo(CLEAN);
+    }
+
+    @Test
+    void aDeadLetterThatGotThroughAtTheSecondAttemptIsNoRepeat() throws Exception {
+        String id = insertAndAwait(OutboxRow.of("retried")).toString();
+        send("outbox.dead-letter", id);
+        send("outbox.dead-letter", id);
+
+        VerifyRun run = verify("--aggregate-type", "retried");
+
+        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(CLEAN);
+        assertThat(run.process().output()).containsPattern("dead letters sent again +1\\b");
     }
 
     @Test
@@ -411,14 +463,28 @@ class VerifyIT {
         return VerifyRun.of(pipeline.stack(), folder, more);
     }
 
-    private static Outboxctl start(String jdbcUrl) throws Exception {
-        return Outboxctl.startWith(
-                Map.of("PGPASSWORD", PASSWORD),
-                "verify",
-                "--bootstrap-servers",
+    private static Outboxctl start(String jdbcUrl, String... more) throws Exception {
+        List<String> arguments = new ArrayList<>(
+                List.of("verify", "--bootstrap-servers", pipeline.stack().bootstrapServers(), "--jdbc-url", jdbcUrl));
+        arguments.addAll(List.of(more));
+        return Outboxctl.startWith(Map.of("PGPASSWORD", PASSWORD), arguments.toArray(String[]::new));
+    }
+
+    /** Somebody else's, in the partition of this key. */
+    private static KafkaProducer<String, String> openTransaction(String topic, String key) throws Exception {
+        Map<String, Object> settings = Map.of(
+                ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
                 pipeline.stack().bootstrapServers(),
-                "--jdbc-url",
-                jdbcUrl);
+                ProducerConfig.TRANSACTIONAL_ID_CONFIG,
+                "somebody-else",
+                ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,
+                (int) RUN.toMillis());
+        KafkaProducer<String, String> other =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        other.initTransactions();
+        other.beginTransaction();
+        other.send(new ProducerRecord<>(topic, key, "not an event")).get();
+        return other;
     }
 
     private static String url(String user) {

@@ -57,14 +57,21 @@ record OutboxColumns(String table, Map<String, String> types, boolean relayed) {
         return types.containsKey(CREATED_AT);
     }
 
-    /** The rights that the query needs, as a statement for the owner. */
-    String grant(String role, OrderSource order) {
+    /**
+     * The rights that the query needs, as a statement for the owner.
+     *
+     * @param sinceCommit whether rows are chosen by the time of their commit
+     */
+    String grant(String role, OrderSource order, boolean sinceCommit) {
         List<String> columns = new ArrayList<>(List.of("id", typeColumn(), aggregateColumn()));
         if (hasTime()) {
             columns.add(CREATED_AT);
         }
+        if (sinceCommit || order instanceof OrderSource.CommitTime) {
+            columns.add("xmin");
+        }
         if (order instanceof OrderSource.CommitTime) {
-            columns.addAll(List.of("xmin", "xmax", "cmin"));
+            columns.addAll(List.of("xmax", "cmin"));
         } else if (order instanceof OrderSource.Column counter) {
             columns.add(quoted(counter.column()));
         } else if (order instanceof OrderSource.Member member) {

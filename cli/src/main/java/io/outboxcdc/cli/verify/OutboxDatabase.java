@@ -144,14 +144,17 @@ final class OutboxDatabase implements AutoCloseable {
             }
             return wanted.orElse(OutboxColumns.RELAYS_ORDER);
         }
-        boolean commitTimes =
-                text("SELECT current_setting('track_commit_timestamp')").equals("on");
+        boolean commitTimes = keepsCommitTimes();
         if (!commitTimes
                 && wanted.filter(OrderSource.CommitTime.class::isInstance).isPresent()) {
             throw new CannotVerifyException("--order-by is commit-time, and the server does not keep commit times."
                     + " Set track_commit_timestamp = on (rows written from then on can be judged), or name a counter.");
         }
         return wanted.orElse(commitTimes ? new OrderSource.CommitTime() : new OrderSource.None());
+    }
+
+    private boolean keepsCommitTimes() throws SQLException {
+        return text("SELECT current_setting('track_commit_timestamp')").equals("on");
     }
 
     private long read(
@@ -165,7 +168,9 @@ final class OutboxDatabase implements AutoCloseable {
             throws SQLException {
         List<String> conditions = new ArrayList<>();
         List<Object> values = new ArrayList<>();
-        filter(columns, order, options, conditions, values);
+        // The relay's mark overwrites the time of a row's commit.
+        boolean sinceCommit = options.since().isPresent() && !columns.relayed() && keepsCommitTimes();
+        filter(columns, sinceCommit, options, conditions, values);
         try (PreparedStatement query = connection.prepareStatement(columns.query(order, conditions))) {
             for (int i = 0; i < values.size(); i++) {
                 query.setObject(i + 1, values.get(i));
@@ -184,7 +189,7 @@ final class OutboxDatabase implements AutoCloseable {
                 String role = text("SELECT quote_ident(current_user)");
                 throw new CannotVerifyException(
                         "Role %s may not read what the check needs of %s. Let its owner run: %s;"
-                                .formatted(role, columns.table(), columns.grant(role, order)));
+                                .formatted(role, columns.table(), columns.grant(role, order, sinceCommit)));
             }
             throw e;
         }
@@ -192,7 +197,7 @@ final class OutboxDatabase implements AutoCloseable {
 
     private void filter(
             OutboxColumns columns,
-            OrderSource order,
+            boolean sinceCommit,
             VerifyOptions options,
             List<String> conditions,
             List<Object> values) {
@@ -203,7 +208,7 @@ final class OutboxDatabase implements AutoCloseable {
         }
         options.since().ifPresent(since -> {
             conditions.add("created_at >= ?");
-            if (order instanceof OrderSource.CommitTime) {
+            if (sinceCommit) {
                 // The time of a row lies before its commit, and a run in between has not seen it.
                 values.add(since.minus(LONGEST_TRANSACTION).atOffset(ZoneOffset.UTC));
                 conditions.add("(created_at >= ? OR pg_xact_commit_timestamp(xmin) >= ?)");

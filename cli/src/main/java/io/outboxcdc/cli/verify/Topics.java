@@ -108,6 +108,8 @@ final class Topics implements AutoCloseable {
      * @return the partitions of which it still may not
      */
     Set<TopicPartition> awaitTransactions(Duration atMost, VerifyProgress progress) throws InterruptedException {
+        // A topic may have been made since they were listed last.
+        ends();
         Map<TopicPartition, Long> written = written();
         long end = System.nanoTime() + atMost.toNanos();
         while (true) {

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.cli.topics.EventTopics;
 import io.outboxcdc.cli.verify.OutboxDatabase.RowsRead;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Position;
@@ -100,7 +101,7 @@ public final class Verification {
                 topics.names(),
                 slots,
                 rows.order(),
-                rows.takenOff().isEmpty(),
+                rows.takenOff().isEmpty() && unreadable.isEmpty(),
                 notes);
     }
 
@@ -148,6 +149,12 @@ public final class Verification {
                                             slots.meaning(),
                                             options.grace().toSeconds())
                             + " do not come by themselves either. See \"When a slot is lost or gone\" in sql/README.md.");
+        }
+        if (tally.count(Kind.LOST) > 0 && !options.topics().events().pattern().equals(EventTopics.SHIPPED_EVENTS)) {
+            notes.add(
+                    "Only topics that match %s were read, and events that went to others count as lost."
+                                    .formatted(options.topics().events())
+                            + " Before you send any again, see that --topics has the topic of each aggregate type that is compared.");
         }
         if (slots == SlotState.RELAYING && tally.count(Kind.ON_THE_WAY) > 0) {
             notes.add("The relay has not published all rows within %d s. A row whose attempts rise cannot be published,"

@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param slots what the slots had confirmed
  * @param order what the order was judged by
- * @param complete whether all rows that were asked for were compared, as far as is known
+ * @param complete whether all rows that were asked for were compared, as far as is known, and all topics read to their ends
  * @param notes what a person should know beside the numbers
  */
 public record VerifyResult(

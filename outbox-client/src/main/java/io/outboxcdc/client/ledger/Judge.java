@@ -41,7 +41,8 @@ final class Judge {
         if (seen.total() < rows) {
             report(settlement.ofUnseen(event), event.id(), null, rows - seen.total());
         }
-        long repeats = Math.max(0, seen.events() - rows) + Math.max(0, seen.deadLetters() - rows);
+        // Each attempt to send a dead letter again may have left another one, which no consumer of the event has seen.
+        long repeats = Math.max(0, (seen.events() > 0 ? seen.events() : seen.deadLetters()) - rows);
         if (repeats > 0) {
             report(Kind.DUPLICATED, event.id(), seen.first(), repeats);
         }

@@ -38,7 +38,8 @@ final class NaiveJudge {
                         own.stream().min(Comparator.comparing(Row::createdAt)).orElseThrow();
                 put(found, unseen(oldest, settlement), id, missing);
             }
-            put(found, Kind.DUPLICATED, id, Math.max(0, events - own.size()) + Math.max(0, deadLetters - own.size()));
+            put(found, Kind.DUPLICATED, id, events - own.size());
+            put(found, Kind.DUPLICATED, id, events == 0 ? deadLetters - own.size() : 0);
             put(found, Kind.DEAD_LETTERED, id, deadLetters > 0 && events == 0 ? 1 : 0);
         }
         for (Sighting record : records) {
