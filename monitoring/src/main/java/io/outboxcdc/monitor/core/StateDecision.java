@@ -31,7 +31,7 @@ public final class StateDecision {
     /** Decides with these thresholds. */
     public StateDecision(Thresholds thresholds) {
         this.thresholds = thresholds;
-        questions.add((sample, found) -> isLost(sample, found));
+        questions.add(StateDecision::isLost);
         questions.add((sample, found) -> isOffsetAhead(sample));
         questions.add((sample, found) -> hasOffsetGap(sample));
         questions.add(StateDecision::isPublicationBroken);
