@@ -11,6 +11,7 @@ import picocli.CommandLine.Spec;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,14 @@ final class VerifyArguments {
 
     @Option(names = "--until", paramLabel = "TIME", description = "Only rows with created_at before then.")
     private @Nullable String until;
+
+    @Option(
+            names = "--look-back",
+            paramLabel = "DURATION",
+            description =
+                    "Read no more than this before --since, of rows and of records (default: all). Quicker, and blind"
+                            + " to a repeat or a wrong order that takes an older one to see.")
+    private @Nullable String lookBack;
 
     @Option(
             names = "--aggregate-type",
@@ -118,6 +127,7 @@ final class VerifyArguments {
                 slots,
                 from,
                 to,
+                readSince(from),
                 aggregateTypes,
                 Optional.ofNullable(orderBy).map(text -> value("--order-by", text, OrderSource::parse)),
                 client,
@@ -125,6 +135,17 @@ final class VerifyArguments {
                 readUncommitted,
                 value("--grace", grace, TimeText::duration),
                 folder());
+    }
+
+    private Optional<Instant> readSince(Optional<Instant> from) {
+        if (lookBack == null) {
+            return Optional.empty();
+        }
+        Duration span = value("--look-back", lookBack, TimeText::duration);
+        Instant begin = from.orElseThrow(() -> usage("--look-back counts from --since, which is not given."));
+        return Optional.of(span)
+                .filter(back -> back.compareTo(Duration.between(Instant.EPOCH, begin)) < 0)
+                .map(begin::minus);
     }
 
     private Path folder() {

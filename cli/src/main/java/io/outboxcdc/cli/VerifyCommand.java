@@ -39,8 +39,8 @@ import java.util.concurrent.Callable;
             "1:could not check",
             "2:the arguments were wrong",
             "3:not clean: at least one event is lost, duplicated, out of order or dead-lettered",
-            "4:undecided: no fault found, and some rows are still on the way, or older than what the topics hold, or there is no"
-                    + " row to compare"
+            "4:undecided: no fault found, and some rows are still on the way, or older than what the topics hold, or in a"
+                    + " partition that upkeep has taken off; or a topic has an open transaction; or there is no row to compare"
         })
 final class VerifyCommand implements Callable<Integer> {
 

@@ -60,6 +60,8 @@ class StackArgumentsTest {
                 new Case(List.of("verify", "--jdbc-url", "u"), "--bootstrap-servers is missing"),
                 verify("--since: 'yesterday' is no time", "--since", "yesterday"),
                 verify("--since is ", "--since", "1h", "--until", "2h"),
+                verify("--look-back counts from --since", "--look-back", "1h"),
+                verify("--look-back: 'far' is no duration", "--since", "1h", "--look-back", "far"),
                 verify("--grace: '5' is no duration", "--grace", "5"),
                 verify("--order-by: 'payload:v' is no source", "--order-by", "payload:v"),
                 verify("--topics: '[' is no regular expression", "--topics", "["),

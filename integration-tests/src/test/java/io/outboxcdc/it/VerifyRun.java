@@ -14,7 +14,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What {@code outboxctl verify} printed and wrote. */
-record VerifyRun(int exitCode, Outboxctl process, JsonNode json) {
+public record VerifyRun(int exitCode, Outboxctl process, JsonNode json) {
 
     static final int CLEAN = 0;
     static final int NOT_CLEAN = 3;
@@ -29,7 +29,7 @@ record VerifyRun(int exitCode, Outboxctl process, JsonNode json) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Compares the outbox and the topics of a stack. */
-    static VerifyRun of(LocalStack stack, Path folder, String... more) throws Exception {
+    public static VerifyRun of(LocalStack stack, Path folder, String... more) throws Exception {
         return of(stack.postgres(), stack.bootstrapServers(), folder, more);
     }
 
@@ -52,6 +52,17 @@ record VerifyRun(int exitCode, Outboxctl process, JsonNode json) {
         return new VerifyRun(exitCode, process, JSON.readTree(json.toFile()));
     }
 
+    /** Fails, with all that was printed, unless the exit code says clean. */
+    public VerifyRun assertClean() {
+        assertThat(exitCode).as(process.everything()).isEqualTo(CLEAN);
+        return this;
+    }
+
+    /** One of the report's counts. */
+    public long count(String name) {
+        return json.path("counts").required(name).asLong();
+    }
+
     List<String> ids(String kind) {
         List<String> ids = new ArrayList<>();
         for (JsonNode finding : json.path("findings")) {
@@ -59,7 +70,7 @@ record VerifyRun(int exitCode, Outboxctl process, JsonNode json) {
                 ids.add(finding.path("id").asText());
             }
         }
-        assertThat(json.path("counts").path(kind).asLong()).isEqualTo(ids.size());
+        assertThat(count(kind)).isEqualTo(ids.size());
         return ids;
     }
 }

@@ -119,6 +119,8 @@ public final class JsonReport implements FindingSink, AutoCloseable {
         json.writeStringField("slot_state", name(result.slots()));
         json.writeStringField("since", options.since().map(Object::toString).orElse(null));
         json.writeStringField("until", options.until().map(Object::toString).orElse(null));
+        json.writeStringField(
+                "read_since", options.readSince().map(Object::toString).orElse(null));
         strings(json, "aggregate_types", options.aggregateTypes());
         strings(json, "topics", result.topics().stream().sorted().toList());
         json.writeStringField("isolation", options.readUncommitted() ? "read_uncommitted" : "read_committed");

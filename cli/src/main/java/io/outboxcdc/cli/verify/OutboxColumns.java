@@ -84,10 +84,10 @@ record OutboxColumns(String table, Map<String, String> types, boolean relayed) {
     }
 
     /**
-     * Reads id, type, aggregate, time in microseconds, and the two numbers of the order; its parameters are those of the
-     * conditions.
+     * Reads id, type, aggregate, time in microseconds, the two numbers of the order, and whether the row was asked for; its
+     * parameters are those of the choice.
      */
-    String query(OrderSource order, List<String> conditions) {
+    String query(OrderSource order, RowChoice choice) {
         // The last years that a timestamp can have are beyond microseconds in a bigint.
         String micros = hasTime()
                 ? "CASE WHEN isfinite(created_at) THEN"
@@ -96,9 +96,9 @@ record OutboxColumns(String table, Map<String, String> types, boolean relayed) {
         if (relayed) {
             micros = "CASE WHEN published_at IS NULL THEN %d ELSE %s END".formatted(UNPUBLISHED, micros);
         }
-        return "SELECT id::text, %s::text, %s::text, %s, %s FROM %s"
-                        .formatted(typeColumn(), aggregateColumn(), micros, sequence(order), table)
-                + (conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions));
+        return "SELECT id::text, %s::text, %s::text, %s, %s, %s FROM %s WHERE %s"
+                .formatted(
+                        typeColumn(), aggregateColumn(), micros, sequence(order), choice.asked(), table, choice.read());
     }
 
     /** Asks for the last row that the relay has not published; 0 when it has published all. */

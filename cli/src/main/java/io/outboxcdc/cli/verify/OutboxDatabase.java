@@ -12,7 +12,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -30,6 +29,7 @@ final class OutboxDatabase implements AutoCloseable {
     /**
      * What was read.
      *
+     * @param rows how many were asked for
      * @param position a position in the WAL after the commit of every row that was read
      * @param order what the order was read from
      * @param readAt the server's time then
@@ -49,7 +49,6 @@ final class OutboxDatabase implements AutoCloseable {
 
     private static final String SCHEME = "jdbc:postgresql:";
     private static final int FETCH_ROWS = 5_000;
-    private static final Duration LONGEST_TRANSACTION = Duration.ofDays(1);
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private static final String KNOWS_PARTITIONS = "SELECT coalesce(to_regclass(?) = to_regclass('public.outbox')"
@@ -166,20 +165,24 @@ final class OutboxDatabase implements AutoCloseable {
             VerifyProgress progress,
             Set<String> absentTypes)
             throws SQLException {
-        List<String> conditions = new ArrayList<>();
-        List<Object> values = new ArrayList<>();
         // The relay's mark overwrites the time of a row's commit.
         boolean sinceCommit = options.since().isPresent() && !columns.relayed() && keepsCommitTimes();
-        filter(columns, sinceCommit, options, conditions, values);
-        try (PreparedStatement query = connection.prepareStatement(columns.query(order, conditions))) {
-            for (int i = 0; i < values.size(); i++) {
-                query.setObject(i + 1, values.get(i));
+        RowChoice choice = RowChoice.of(options, columns, sinceCommit);
+        try (PreparedStatement query = connection.prepareStatement(columns.query(order, choice))) {
+            for (int i = 0; i < choice.values().size(); i++) {
+                query.setObject(i + 1, choice.values().get(i));
             }
             long count = 0;
+            long all = 0;
             try (ResultSet rows = query.executeQuery()) {
                 while (rows.next()) {
-                    absentTypes.remove(note(rows, columns, ledger, retention));
-                    progress.count("rows read", ++count);
+                    if (rows.getBoolean(7)) {
+                        absentTypes.remove(note(rows, columns, ledger, retention));
+                        count++;
+                    } else {
+                        noteNeighbour(rows, ledger);
+                    }
+                    progress.count("rows read", ++all);
                 }
             }
             return count;
@@ -195,37 +198,6 @@ final class OutboxDatabase implements AutoCloseable {
         }
     }
 
-    private void filter(
-            OutboxColumns columns,
-            boolean sinceCommit,
-            VerifyOptions options,
-            List<String> conditions,
-            List<Object> values) {
-        if ((options.since().isPresent() || options.until().isPresent()) && !columns.hasTime()) {
-            throw new CannotVerifyException(
-                    "Table %s has no column created_at, so --since and --until cannot be applied."
-                            .formatted(columns.table()));
-        }
-        options.since().ifPresent(since -> {
-            conditions.add("created_at >= ?");
-            if (sinceCommit) {
-                // The time of a row lies before its commit, and a run in between has not seen it.
-                values.add(since.minus(LONGEST_TRANSACTION).atOffset(ZoneOffset.UTC));
-                conditions.add("(created_at >= ? OR pg_xact_commit_timestamp(xmin) >= ?)");
-                values.add(since.atOffset(ZoneOffset.UTC));
-            }
-            values.add(since.atOffset(ZoneOffset.UTC));
-        });
-        options.until().ifPresent(until -> {
-            conditions.add("created_at < ?");
-            values.add(until.atOffset(ZoneOffset.UTC));
-        });
-        if (!options.aggregateTypes().isEmpty()) {
-            conditions.add(columns.typeColumn() + "::text = ANY (?)");
-            values.add(options.aggregateTypes().toArray(String[]::new));
-        }
-    }
-
     /** Returns its aggregate type. */
     private static String note(ResultSet row, OutboxColumns columns, Reconciliation ledger, TopicRetention retention)
             throws SQLException {
@@ -237,11 +209,26 @@ final class OutboxDatabase implements AutoCloseable {
         if (row.wasNull()) {
             createdAt = Long.MIN_VALUE;
         }
-        long major = row.getLong(5);
-        @Nullable Sequence sequence = row.wasNull() ? null : new Sequence(major, row.getLong(6));
-        Aggregate aggregate = new Aggregate(orEmpty(row.getString(2)), orEmpty(row.getString(3)));
-        ledger.committed(id, aggregate, createdAt, retention.holds(aggregate.type(), createdAt), sequence);
+        Aggregate aggregate = aggregate(row);
+        ledger.committed(id, aggregate, createdAt, retention.holds(aggregate.type(), createdAt), sequence(row));
         return aggregate.type();
+    }
+
+    private static void noteNeighbour(ResultSet row, Reconciliation ledger) throws SQLException {
+        // Ids of another kind are no reason to refuse: a window may be chosen to leave them out.
+        Optional<UUID> id = EventId.parse(orEmpty(row.getString(1)));
+        if (id.isPresent()) {
+            ledger.neighbour(id.get(), aggregate(row), sequence(row));
+        }
+    }
+
+    private static Aggregate aggregate(ResultSet row) throws SQLException {
+        return new Aggregate(orEmpty(row.getString(2)), orEmpty(row.getString(3)));
+    }
+
+    private static @Nullable Sequence sequence(ResultSet row) throws SQLException {
+        long major = row.getLong(5);
+        return row.wasNull() ? null : new Sequence(major, row.getLong(6));
     }
 
     private static String orEmpty(@Nullable String text) {

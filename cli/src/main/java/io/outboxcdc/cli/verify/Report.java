@@ -60,7 +60,7 @@ public final class Report implements FindingSink {
                     case CLEAN -> "Clean: every row compared is in Kafka as it should be.";
                     case NOT_CLEAN -> "Not clean. What to do: docs/how-to/verify-a-running-pipeline.md#read-the-result";
                     case UNDECIDED ->
-                        "Undecided: no fault was found, and of some rows nothing can be said, or there is none.";
+                        "Undecided: no fault was found, but " + String.join(", and ", result.doubts()) + ".";
                 });
         out.flush();
     }

@@ -26,12 +26,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Kafka's side: the event topics and the dead-letter topic, of which ids and positions are read and nothing else. */
@@ -83,18 +85,8 @@ final class Topics implements AutoCloseable {
 
     /** The partitions of the topics as they are now, and the ends of what a consumer may read there. */
     Map<TopicPartition, Long> ends() {
-        try {
-            consumer.listTopics().forEach((topic, partitions) -> {
-                if (topics.contains(topic)) {
-                    partitions.forEach(partition -> number(new TopicPartition(topic, partition.partition())));
-                }
-            });
-            return consumer.endOffsets(lanes);
-        } catch (KafkaException e) {
-            throw unreachable(e);
-        } catch (OutOfMemoryError e) {
-            throw unreachable(TopicReading.noBroker(e));
-        }
+        findPartitions();
+        return ask(() -> consumer.endOffsets(lanes));
     }
 
     /** For what a consumer cannot ask. */
@@ -109,7 +101,7 @@ final class Topics implements AutoCloseable {
      */
     Set<TopicPartition> awaitTransactions(Duration atMost, VerifyProgress progress) throws InterruptedException {
         // A topic may have been made since they were listed last.
-        ends();
+        findPartitions();
         Map<TopicPartition, Long> written = written();
         long end = System.nanoTime() + atMost.toNanos();
         while (true) {
@@ -143,11 +135,7 @@ final class Topics implements AutoCloseable {
     }
 
     Map<TopicPartition, Long> beginnings() {
-        try {
-            return consumer.beginningOffsets(lanes);
-        } catch (KafkaException e) {
-            throw unreachable(e);
-        }
+        return ask(() -> consumer.beginningOffsets(lanes));
     }
 
     /** Where records of that time and later begin; the end where there are none. */
@@ -161,17 +149,9 @@ final class Topics implements AutoCloseable {
     Map<TopicPartition, OffsetAndTimestamp> firstFrom(Instant time, Collection<TopicPartition> partitions) {
         Map<TopicPartition, Long> times = new HashMap<>();
         partitions.forEach(partition -> times.put(partition, Math.max(0, time.toEpochMilli())));
-        try {
-            Map<TopicPartition, OffsetAndTimestamp> found = new HashMap<>();
-            consumer.offsetsForTimes(times).forEach((partition, first) -> {
-                if (first != null) {
-                    found.put(partition, first);
-                }
-            });
-            return found;
-        } catch (KafkaException e) {
-            throw unreachable(e);
-        }
+        Map<TopicPartition, OffsetAndTimestamp> found = new HashMap<>(ask(() -> consumer.offsetsForTimes(times)));
+        found.values().removeIf(Objects::isNull);
+        return found;
     }
 
     /**
@@ -240,6 +220,24 @@ final class Topics implements AutoCloseable {
     @Override
     public void close() {
         consumer.close();
+    }
+
+    private void findPartitions() {
+        ask(consumer::listTopics).forEach((topic, partitions) -> {
+            if (topics.contains(topic)) {
+                partitions.forEach(partition -> number(new TopicPartition(topic, partition.partition())));
+            }
+        });
+    }
+
+    private <T> T ask(Supplier<T> question) {
+        try {
+            return question.get();
+        } catch (KafkaException e) {
+            throw unreachable(e);
+        } catch (OutOfMemoryError e) {
+            throw unreachable(TopicReading.noBroker(e));
+        }
     }
 
     private void close(Set<TopicPartition> open, Map<TopicPartition, Long> ends) {

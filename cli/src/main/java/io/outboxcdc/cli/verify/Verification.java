@@ -77,17 +77,21 @@ public final class Verification {
         Settlement settlement = new Settlement(
                 unreadable.isEmpty() ? settledUntilMicros(slots, rows) : Long.MIN_VALUE, options.wholeTable());
 
-        Map<TopicPartition, Long> starts = options.since()
-                .map(since -> topics.from(since.minus(Retention.CLOCKS), ends))
-                .orElse(beginnings);
+        Map<TopicPartition, Long> starts =
+                options.readSince().map(since -> topics.from(since, ends)).orElse(beginnings);
         topics.read(starts, ends, endsBefore, ledger::seen, progress);
         Tally tally = judge(ledger, settlement, topics);
-        if (options.since().isPresent() && tally.count(Kind.LOST) + tally.count(Kind.NOT_RETAINED) > 0) {
-            // A record's time may be any: before an event counts as lost, all that the topics hold is read.
+        if (options.readSince().isPresent()
+                && tally.count(Kind.LOST) + tally.count(Kind.NOT_RETAINED) + tally.count(Kind.OUT_OF_ORDER) > 0) {
+            // A record's time may be any, and one that seems late may repeat one that was not read.
             topics.read(beginnings, starts, endsBefore, ledger::seen, progress);
             tally = judge(ledger, settlement, topics);
         }
         List<String> notes = notes(tally, topics, slots, rows, retention.doubted());
+        options.readSince()
+                .ifPresent(since -> notes.add(
+                        "Because of --look-back, a repeat or a wrong order may be missed that takes a row or a record from"
+                                + " before %s to see.".formatted(since)));
         if (!unreadable.isEmpty()) {
             notes.add(
                     "A producer's transaction is open in %s, and consumers see nothing behind it yet. Run again when it has ended;"
@@ -182,6 +186,11 @@ public final class Verification {
         } else if (!(rows.order() instanceof OrderSource.None) && tally.withoutSequence() > 0) {
             notes.add("The order of %d events was not judged: %s does not tell their place."
                     .formatted(tally.withoutSequence(), rows.order().text()));
+        }
+        if (tally.sentAgain() > 0) {
+            notes.add(
+                    "%d events were dead letters and were sent again; they come late on purpose, and their order was not judged."
+                            .formatted(tally.sentAgain()));
         }
         if (tally.spreadAggregates() > 0) {
             notes.add("%d aggregates have events in more than one partition; between partitions there is no order."

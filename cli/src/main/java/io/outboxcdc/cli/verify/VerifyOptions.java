@@ -18,6 +18,7 @@ import java.util.Properties;
  * @param slots every slot that reads the table
  * @param since rows created from then on; all without it
  * @param until rows created before then; all without it
+ * @param readSince rows and records that are older are not read; all are without it
  * @param aggregateTypes rows of these types; all when empty
  * @param orderBy what says the order; without it the commit time if the server keeps it
  * @param client properties of Kafka clients, the servers among them
@@ -33,6 +34,7 @@ public record VerifyOptions(
         List<String> slots,
         Optional<Instant> since,
         Optional<Instant> until,
+        Optional<Instant> readSince,
         List<String> aggregateTypes,
         Optional<OrderSource> orderBy,
         Properties client,

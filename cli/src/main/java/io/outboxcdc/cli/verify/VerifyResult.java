@@ -3,6 +3,7 @@ package io.outboxcdc.cli.verify;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Tally;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -62,8 +63,24 @@ public record VerifyResult(
                 return Verdict.NOT_CLEAN;
             }
         }
-        return !complete || tally.committed() == 0 || tally.count(Kind.ON_THE_WAY) + tally.count(Kind.NOT_RETAINED) > 0
-                ? Verdict.UNDECIDED
-                : Verdict.CLEAN;
+        return doubts().isEmpty() ? Verdict.CLEAN : Verdict.UNDECIDED;
+    }
+
+    /** What keeps a result without a fault from being clean, for a person. */
+    List<String> doubts() {
+        List<String> doubts = new ArrayList<>();
+        if (tally.committed() == 0) {
+            doubts.add("there is no row to compare");
+        }
+        if (tally.count(Kind.ON_THE_WAY) > 0) {
+            doubts.add("rows may still be on the way");
+        }
+        if (tally.count(Kind.NOT_RETAINED) > 0) {
+            doubts.add("rows are older than what the topics hold");
+        }
+        if (!complete) {
+            doubts.add("not all could be read, as the notes say");
+        }
+        return doubts;
     }
 }

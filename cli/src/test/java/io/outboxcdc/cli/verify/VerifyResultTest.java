@@ -7,6 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +42,21 @@ class VerifyResultTest {
     void nothingCanBeSaidOfNoRowsNorOfThoseThatWereNotCompared() {
         assertThat(result(0, true, Map.of()).verdict(false)).isEqualTo(Verdict.UNDECIDED);
         assertThat(result(1, false, Map.of()).verdict(false)).isEqualTo(Verdict.UNDECIDED);
+    }
+
+    @Test
+    void anUndecidedReportSaysWhy() {
+        assertThat(report(result(0, true, Map.of()))).contains("but there is no row to compare.");
+        assertThat(report(result(Map.of(Kind.NOT_RETAINED, 1L))))
+                .contains("but rows are older than what the topics hold.");
+        assertThat(report(result(1, false, Map.of(Kind.ON_THE_WAY, 1L))))
+                .contains("but rows may still be on the way, and not all could be read");
+    }
+
+    private static String report(VerifyResult result) {
+        StringWriter text = new StringWriter();
+        new Report().print(new PrintWriter(text), result, false);
+        return text.toString();
     }
 
     private static VerifyResult result(Map<Kind, Long> found) {

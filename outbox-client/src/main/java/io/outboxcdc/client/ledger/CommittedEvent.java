@@ -10,14 +10,18 @@ import java.util.UUID;
  *
  * @param retained whether its topic still has the record, if there ever was one
  * @param sequence without it the order is not judged
+ * @param asked false for a neighbour, which is there only so that the order of the others can be told
  */
 record CommittedEvent(
         UUID id,
         AggregateKey aggregate,
         long createdAtMicros,
         boolean retained,
-        @Nullable Sequence sequence) {
+        @Nullable Sequence sequence,
+        boolean asked) {
 
-    static final Comparator<CommittedEvent> ORDER =
-            Comparator.comparing(CommittedEvent::id).thenComparingLong(CommittedEvent::createdAtMicros);
+    /** Of the rows with one id, the first is the oldest that was asked for. */
+    static final Comparator<CommittedEvent> ORDER = Comparator.comparing(CommittedEvent::id)
+            .thenComparing(event -> !event.asked())
+            .thenComparingLong(CommittedEvent::createdAtMicros);
 }

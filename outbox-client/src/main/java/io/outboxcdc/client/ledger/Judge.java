@@ -34,27 +34,26 @@ final class Judge {
     /**
      * Judges an event that committed.
      *
-     * @param rows how many rows have its id: more than one where the table's primary key is wider
+     * @param asked how many rows that were asked for have its id: more than one where the table's primary key is wider
+     * @param neighbours how many other rows have it
      */
-    void committed(CommittedEvent event, long rows, Sightings seen) {
-        committed += rows;
-        if (seen.total() < rows) {
-            report(settlement.ofUnseen(event), event.id(), null, rows - seen.total());
+    void committed(CommittedEvent event, long asked, long neighbours, Sightings seen) {
+        long rows = asked + neighbours;
+        committed += asked;
+        if (asked > 0) {
+            count(event, rows, seen);
         }
-        // Each attempt to send a dead letter again may have left another one, which no consumer of the event has seen.
-        long repeats = Math.max(0, (seen.events() > 0 ? seen.events() : seen.deadLetters()) - rows);
-        if (repeats > 0) {
-            report(Kind.DUPLICATED, event.id(), seen.first(), repeats);
+        // A dead letter gives up its order, and when it is sent again it comes late on purpose.
+        if (seen.events() == 0 || seen.deadLetters() > 0) {
+            return;
         }
-        if (seen.deadLetters() > 0) {
-            // A dead letter gives up its order, and when it is sent again it comes late on purpose.
-            if (seen.events() == 0) {
-                report(Kind.DEAD_LETTERED, event.id(), seen.first(), 1);
-            } else {
-                sentAgain++;
-            }
-        } else if (seen.events() > 0) {
-            arrived(event, rows, seen);
+        Sequence sequence = event.sequence();
+        if (sequence == null || rows > 1) {
+            withoutSequence += asked;
+            return;
+        }
+        for (Position position : seen.firstInEachLane()) {
+            arrivals.accept(new Arrival(event.aggregate(), position, sequence, event.id(), event.asked()));
         }
     }
 
@@ -69,19 +68,30 @@ final class Judge {
     void order(Iterator<Arrival> sorted) {
         Arrival previous = null;
         Sequence highest = null;
+        Sequence highestAsked = null;
+        boolean asked = false;
         boolean spread = false;
         while (sorted.hasNext()) {
             Arrival arrival = sorted.next();
             boolean sameAggregate = previous != null && previous.aggregate().equals(arrival.aggregate());
-            boolean sameLane = sameAggregate && lane(previous) == lane(arrival);
-            if (sameAggregate && !sameLane && !spread) {
+            if (!sameAggregate || lane(previous) != lane(arrival)) {
+                highest = null;
+                highestAsked = null;
+            }
+            boolean counted = sameAggregate && asked && spread;
+            asked = arrival.asked() || (sameAggregate && asked);
+            spread = sameAggregate && (spread || lane(previous) != lane(arrival));
+            if (asked && spread && !counted) {
                 spreadAggregates++;
             }
-            spread = sameAggregate && (spread || !sameLane);
-            if (sameLane && highest != null && arrival.sequence().compareTo(highest) < 0) {
+            if (isBelow(arrival, arrival.asked() ? highest : highestAsked)) {
                 report(Kind.OUT_OF_ORDER, arrival.id(), arrival.position(), 1);
-            } else {
+            }
+            if (!isBelow(arrival, highest)) {
                 highest = arrival.sequence();
+            }
+            if (arrival.asked() && !isBelow(arrival, highestAsked)) {
+                highestAsked = arrival.sequence();
             }
             previous = arrival;
         }
@@ -91,20 +101,31 @@ final class Judge {
         return new Tally(committed, found, sentAgain, withoutSequence, spreadAggregates);
     }
 
-    private void arrived(CommittedEvent event, long rows, Sightings seen) {
-        Sequence sequence = event.sequence();
-        if (sequence == null || rows > 1) {
-            withoutSequence += rows;
-            return;
+    private void count(CommittedEvent event, long rows, Sightings seen) {
+        if (seen.total() < rows) {
+            report(settlement.ofUnseen(event), event.id(), null, rows - seen.total());
         }
-        for (Position position : seen.firstInEachLane()) {
-            arrivals.accept(new Arrival(event.aggregate(), position, sequence, event.id()));
+        // Each attempt to send a dead letter again may have left another one, which no consumer of the event has seen.
+        long repeats = Math.max(0, (seen.events() > 0 ? seen.events() : seen.deadLetters()) - rows);
+        if (repeats > 0) {
+            report(Kind.DUPLICATED, event.id(), seen.first(), repeats);
+        }
+        if (seen.deadLetters() > 0) {
+            if (seen.events() == 0) {
+                report(Kind.DEAD_LETTERED, event.id(), seen.first(), 1);
+            } else {
+                sentAgain++;
+            }
         }
     }
 
     private void report(Kind kind, UUID id, @Nullable Position at, long times) {
         found.merge(kind, times, Long::sum);
         findings.accept(new Finding(kind, id, at, times));
+    }
+
+    private static boolean isBelow(Arrival arrival, @Nullable Sequence highest) {
+        return highest != null && arrival.sequence().compareTo(highest) < 0;
     }
 
     private static int lane(@Nullable Arrival arrival) {

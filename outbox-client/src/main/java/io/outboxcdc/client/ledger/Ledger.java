@@ -99,7 +99,7 @@ public final class Ledger {
     private Verdict judge(Map<UUID, CommittedEvent> committed, Set<UUID> undone) {
         List<Arrival> arrivals = new ArrayList<>();
         Judge judge = new Judge(Settlement.FINAL, finding -> {}, arrivals::add);
-        committed.forEach((id, event) -> judge.committed(event, 1, sightings.getOrDefault(id, Sightings.NONE)));
+        committed.forEach((id, event) -> judge.committed(event, 1, 0, sightings.getOrDefault(id, Sightings.NONE)));
         arrivals.sort(Arrival.ORDER);
         judge.order(arrivals.iterator());
 
@@ -144,6 +144,6 @@ public final class Ledger {
     }
 
     private static CommittedEvent event(UUID id, Aggregate aggregate, long sequence) {
-        return new CommittedEvent(id, AggregateKey.of(aggregate), 0, true, Sequence.of(sequence));
+        return new CommittedEvent(id, AggregateKey.of(aggregate), 0, true, Sequence.of(sequence), true);
     }
 }

@@ -52,7 +52,17 @@ public final class Reconciliation implements AutoCloseable {
      */
     public void committed(
             UUID id, Aggregate aggregate, long createdAtMicros, boolean retained, @Nullable Sequence sequence) {
-        rows.add(new CommittedEvent(id, AggregateKey.of(aggregate), createdAtMicros, retained, sequence));
+        rows.add(new CommittedEvent(id, AggregateKey.of(aggregate), createdAtMicros, retained, sequence, true));
+    }
+
+    /**
+     * Notes a row that was not asked for, such as one outside a span of time. It is not counted, and may be missing or
+     * repeated; it is out of order only behind a row that was asked for, as those are behind it.
+     *
+     * @param sequence as of {@link #committed}
+     */
+    public void neighbour(UUID id, Aggregate aggregate, @Nullable Sequence sequence) {
+        rows.add(new CommittedEvent(id, AggregateKey.of(aggregate), 0, true, sequence, false));
     }
 
     /** Notes a record, in any order. */
@@ -100,16 +110,17 @@ public final class Reconciliation implements AutoCloseable {
                 CommittedEvent event = row;
                 Sighting next = sighting;
                 if (event != null && (next == null || event.id().compareTo(next.id()) <= 0)) {
-                    judge.committed(event, rowsOf(event.id()), sightingsOf(event.id()));
+                    judge.committed(
+                            event, rowsOf(event.id(), true), rowsOf(event.id(), false), sightingsOf(event.id()));
                 } else if (next != null) {
                     judge.withoutRow(next.id(), sightingsOf(next.id()));
                 }
             }
         }
 
-        private long rowsOf(UUID id) {
+        private long rowsOf(UUID id, boolean asked) {
             long count = 0;
-            while (row != null && row.id().equals(id)) {
+            while (row != null && row.id().equals(id) && row.asked() == asked) {
                 count++;
                 nextRow();
             }

@@ -22,7 +22,7 @@ final class RecordForms {
             writeAggregate(event.aggregate(), to);
             to.putLong(event.createdAtMicros());
             Sequence sequence = event.sequence();
-            to.put((byte) ((sequence == null ? 0 : 1) | (event.retained() ? 2 : 0)));
+            to.put((byte) ((sequence == null ? 0 : 1) | (event.retained() ? 2 : 0) | (event.asked() ? 4 : 0)));
             writeSequence(sequence == null ? Sequence.of(0) : sequence, to);
         }
 
@@ -34,7 +34,12 @@ final class RecordForms {
             byte flags = from.get();
             Sequence sequence = readSequence(from);
             return new CommittedEvent(
-                    id, aggregate, createdAtMicros, (flags & 2) != 0, (flags & 1) != 0 ? sequence : null);
+                    id,
+                    aggregate,
+                    createdAtMicros,
+                    (flags & 2) != 0,
+                    (flags & 1) != 0 ? sequence : null,
+                    (flags & 4) != 0);
         }
     };
 
@@ -63,7 +68,7 @@ final class RecordForms {
     static final RecordForm<Arrival> ARRIVAL = new RecordForm<>() {
         @Override
         public int bytes() {
-            return AggregateKey.BYTES + POSITION + SEQUENCE + ID;
+            return AggregateKey.BYTES + POSITION + SEQUENCE + ID + 1;
         }
 
         @Override
@@ -72,11 +77,13 @@ final class RecordForms {
             writePosition(arrival.position(), to);
             writeSequence(arrival.sequence(), to);
             writeId(arrival.id(), to);
+            to.put((byte) (arrival.asked() ? 1 : 0));
         }
 
         @Override
         public Arrival read(ByteBuffer from) {
-            return new Arrival(readAggregate(from), readPosition(from), readSequence(from), readId(from));
+            return new Arrival(
+                    readAggregate(from), readPosition(from), readSequence(from), readId(from), from.get() != 0);
         }
     };
 

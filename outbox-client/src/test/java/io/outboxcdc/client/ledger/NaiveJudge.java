@@ -15,7 +15,7 @@ import java.util.UUID;
 /** The rules once more, as a person would write them down: every event against every other. */
 final class NaiveJudge {
 
-    record Row(UUID id, Aggregate aggregate, long createdAt, Sequence sequence) {
+    record Row(UUID id, Aggregate aggregate, long createdAt, Sequence sequence, boolean asked) {
 
         /** Topics drop what is old. */
         boolean retained() {
@@ -30,12 +30,17 @@ final class NaiveJudge {
         rows.forEach(row -> ids.add(row.id()));
         for (UUID id : ids) {
             List<Row> own = rows.stream().filter(row -> row.id().equals(id)).toList();
+            if (own.stream().noneMatch(Row::asked)) {
+                continue;
+            }
             long events = count(records, id, false);
             long deadLetters = count(records, id, true);
             long missing = own.size() - events - deadLetters;
             if (missing > 0) {
-                Row oldest =
-                        own.stream().min(Comparator.comparing(Row::createdAt)).orElseThrow();
+                Row oldest = own.stream()
+                        .filter(Row::asked)
+                        .min(Comparator.comparing(Row::createdAt))
+                        .orElseThrow();
                 put(found, unseen(oldest, settlement), id, missing);
             }
             put(found, Kind.DUPLICATED, id, events - own.size());
@@ -75,6 +80,7 @@ final class NaiveJudge {
                                                     < late.position().offset())
                             .map(other -> rowOf(rows, other))
                             .filter(other -> other.aggregate().equals(row.aggregate()))
+                            .filter(other -> other.asked() || row.asked())
                             .map(Row::sequence)
                             .filter(Objects::nonNull)
                             .anyMatch(sequence -> sequence.compareTo(row.sequence()) > 0);

@@ -9,14 +9,19 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
+import net.jqwik.api.Tuple.Tuple2;
 import net.jqwik.api.constraints.IntRange;
 
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,8 +44,7 @@ class ReconciliationPropertyTest {
         Map<Kind, Map<UUID, Long>> found = new LinkedHashMap<>();
         Tally tally;
         try (Reconciliation reconciliation = new Reconciliation(FOLDER, inMemory)) {
-            rows.forEach(row -> reconciliation.committed(
-                    row.id(), row.aggregate(), row.createdAt(), row.retained(), row.sequence()));
+            rows.forEach(row -> note(row, reconciliation));
             records.forEach(reconciliation::seen);
             tally = reconciliation.judge(
                     settlement,
@@ -53,7 +57,7 @@ class ReconciliationPropertyTest {
         found.forEach((kind, ids) ->
                 sums.put(kind, ids.values().stream().mapToLong(Long::longValue).sum()));
         assertThat(tally.found()).isEqualTo(sums);
-        assertThat(tally.committed()).isEqualTo(rows.size());
+        assertThat(tally.committed()).isEqualTo(rows.stream().filter(Row::asked).count());
     }
 
     @Property
@@ -64,8 +68,8 @@ class ReconciliationPropertyTest {
         try (Reconciliation whole = new Reconciliation(FOLDER, inMemory);
                 Reconciliation parts = new Reconciliation(FOLDER, inMemory)) {
             for (Row row : rows) {
-                whole.committed(row.id(), row.aggregate(), row.createdAt(), row.retained(), row.sequence());
-                parts.committed(row.id(), row.aggregate(), row.createdAt(), row.retained(), row.sequence());
+                note(row, whole);
+                note(row, parts);
             }
             records.forEach(whole::seen);
             records.subList(0, records.size() / 2).forEach(parts::seen);
@@ -75,6 +79,31 @@ class ReconciliationPropertyTest {
             assertThat(parts.judge(Settlement.FINAL, finding -> {}))
                     .isEqualTo(whole.judge(Settlement.FINAL, finding -> {}));
         }
+    }
+
+    /** What would break: each span of time is clean, and the pipeline is not. */
+    @Property
+    void twoWindowsTogetherFindWhatTheWholeDoes(
+            @ForAll("rows") List<Row> rows,
+            @ForAll("records") List<Sighting> records,
+            @ForAll @IntRange(max = 10) int edge) {
+        Map<UUID, Row> unique = new LinkedHashMap<>();
+        rows.forEach(row -> unique.put(row.id(), row));
+        Function<LongPredicate, Set<Tuple2<Kind, UUID>>> within = window -> findings(
+                unique.values().stream()
+                        .map(row -> new Row(
+                                row.id(),
+                                row.aggregate(),
+                                row.createdAt(),
+                                row.sequence(),
+                                window.test(row.createdAt())))
+                        .toList(),
+                records);
+
+        Set<Tuple2<Kind, UUID>> together = new HashSet<>(within.apply(time -> time < edge));
+        together.addAll(within.apply(time -> time >= edge));
+
+        assertThat(together).isEqualTo(within.apply(time -> true));
     }
 
     @Property
@@ -128,11 +157,16 @@ class ReconciliationPropertyTest {
                         Arbitraries.longs().between(-2, 6), Arbitraries.longs().between(0, 1))
                 .as(Sequence::new)
                 .injectNull(0.1);
-        return Combinators.combine(
-                        Arbitraries.of(IDS), aggregates, Arbitraries.longs().between(0, 9), sequences)
-                .as(Row::new)
-                .list()
-                .ofMaxSize(25);
+        return Arbitraries.of(Arbitraries.just(true), Arbitraries.of(true, false))
+                .flatMap(asked -> Combinators.combine(
+                                Arbitraries.of(IDS),
+                                aggregates,
+                                Arbitraries.longs().between(0, 9),
+                                sequences,
+                                asked)
+                        .as(Row::new)
+                        .list()
+                        .ofMaxSize(25));
     }
 
     @Provide
@@ -151,6 +185,24 @@ class ReconciliationPropertyTest {
         Arbitrary<Long> bounds =
                 Arbitraries.oneOf(Arbitraries.longs().between(0, 9), Arbitraries.of(Long.MIN_VALUE, Long.MAX_VALUE));
         return Combinators.combine(bounds, Arbitraries.of(true, false)).as(Settlement::new);
+    }
+
+    private static void note(Row row, Reconciliation reconciliation) {
+        if (row.asked()) {
+            reconciliation.committed(row.id(), row.aggregate(), row.createdAt(), row.retained(), row.sequence());
+        } else {
+            reconciliation.neighbour(row.id(), row.aggregate(), row.sequence());
+        }
+    }
+
+    private static Set<Tuple2<Kind, UUID>> findings(List<Row> rows, List<Sighting> records) {
+        Set<Tuple2<Kind, UUID>> found = new HashSet<>();
+        try (Reconciliation reconciliation = new Reconciliation(FOLDER, 7)) {
+            rows.forEach(row -> note(row, reconciliation));
+            records.forEach(reconciliation::seen);
+            reconciliation.judge(Settlement.FINAL, finding -> found.add(Tuple.of(finding.kind(), finding.id())));
+        }
+        return found;
     }
 
     /** No two records lie at one offset, and dead letters lie in lanes of their own. */

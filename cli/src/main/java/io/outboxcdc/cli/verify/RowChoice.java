@@ -1,0 +1,60 @@
+package io.outboxcdc.cli.verify;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Which rows are read, and which of these were asked for. The others are their neighbours in time: an event may be
+ * overtaken by one on the other side of a window's edge.
+ *
+ * @param asked an SQL condition
+ * @param read another, which holds wherever the first does for a row of the wanted types
+ * @param values the parameters of the first, then those of the second
+ */
+record RowChoice(String asked, String read, List<Object> values) {
+
+    private static final Duration LONGEST_TRANSACTION = Duration.ofDays(1);
+
+    /**
+     * What these options choose.
+     *
+     * @param sinceCommit whether a row belongs to the time of its commit too
+     * @throws CannotVerifyException when a time is asked for, and the table has none
+     */
+    static RowChoice of(VerifyOptions options, OutboxColumns columns, boolean sinceCommit) {
+        if ((options.since().isPresent() || options.until().isPresent()) && !columns.hasTime()) {
+            throw new CannotVerifyException(
+                    "Table %s has no column created_at, so --since and --until cannot be applied."
+                            .formatted(columns.table()));
+        }
+        List<Object> values = new ArrayList<>();
+        List<String> asked = new ArrayList<>(List.of("true"));
+        options.since().ifPresent(since -> asked.add(since(since, sinceCommit, values)));
+        options.until().ifPresent(until -> {
+            asked.add("created_at < ?");
+            values.add(until.atOffset(ZoneOffset.UTC));
+        });
+        List<String> read = new ArrayList<>(List.of("true"));
+        options.readSince().ifPresent(since -> read.add(since(since, sinceCommit, values)));
+        if (!options.aggregateTypes().isEmpty()) {
+            read.add(columns.typeColumn() + "::text = ANY (?)");
+            values.add(options.aggregateTypes().toArray(String[]::new));
+        }
+        return new RowChoice(String.join(" AND ", asked), String.join(" AND ", read), List.copyOf(values));
+    }
+
+    private static String since(Instant time, boolean sinceCommit, List<Object> values) {
+        if (!sinceCommit) {
+            values.add(time.atOffset(ZoneOffset.UTC));
+            return "created_at >= ?";
+        }
+        // The time of a row lies before its commit, and a run in between has not seen it.
+        values.add(time.minus(LONGEST_TRANSACTION).atOffset(ZoneOffset.UTC));
+        values.add(time.atOffset(ZoneOffset.UTC));
+        values.add(time.atOffset(ZoneOffset.UTC));
+        return "created_at >= ? AND (created_at >= ? OR pg_xact_commit_timestamp(xmin) >= ?)";
+    }
+}

@@ -1,0 +1,118 @@
+package io.outboxcdc.it;
+
+import io.outboxcdc.stack.GivenDatabaseConsent;
+import io.outboxcdc.stack.OutboxPipeline;
+import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.stack.StartupProgress;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+import static io.outboxcdc.it.VerifyRun.MONITOR;
+import static io.outboxcdc.it.VerifyRun.PASSWORD;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+
+/** One pipeline for the tests of {@code outboxctl verify} in a class, and the ways in which they spoil it. */
+abstract class VerifiedPipeline {
+
+    static final Duration SOON = Duration.ofMinutes(3);
+    static final Duration RUN = Duration.ofMinutes(5);
+    static final String SECRET_PAYLOAD = "{\"card\": \"4111-not-to-be-shown\"}";
+
+    static OutboxPipeline pipeline;
+    static OutboxTable outbox;
+
+    @TempDir
+    Path folder;
+
+    @BeforeAll
+    static void startPipeline() throws SQLException {
+        pipeline = OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        outbox = new OutboxTable(pipeline.stack().postgres());
+        outbox.execute("ALTER ROLE " + MONITOR + " PASSWORD '" + PASSWORD + "'");
+    }
+
+    @AfterAll
+    static void stopPipeline() {
+        if (pipeline != null) {
+            pipeline.close();
+        }
+    }
+
+    VerifyRun verify(String... more) throws Exception {
+        return VerifyRun.of(pipeline.stack(), folder, more);
+    }
+
+    static Outboxctl start(String jdbcUrl, String... more) throws Exception {
+        List<String> arguments = new ArrayList<>(
+                List.of("verify", "--bootstrap-servers", pipeline.stack().bootstrapServers(), "--jdbc-url", jdbcUrl));
+        arguments.addAll(List.of(more));
+        return Outboxctl.startWith(Map.of("PGPASSWORD", PASSWORD), arguments.toArray(String[]::new));
+    }
+
+    static String url(String user) {
+        PostgresAddress address = pipeline.stack().postgres();
+        return "jdbc:postgresql://%s:%d/%s?user=%s".formatted(address.host(), address.port(), address.database(), user);
+    }
+
+    static UUID insertAndAwait(OutboxRow row) throws Exception {
+        UUID id = outbox.insert(row);
+        try (Topics topics = new Topics(pipeline.stack())) {
+            topics.await("outbox.event." + row.aggregateType(), id, SOON);
+        }
+        return id;
+    }
+
+    /**
+     * Rows that the connector never sees: while it is stopped the slot is moved over them and its offsets are forgotten.
+     * With its offsets kept it would go on without a word as long as the slot holds the WAL from there on, and fail
+     * otherwise.
+     */
+    static List<String> insertBehindTheSlot(String aggregateType, int rows) throws Exception {
+        pipeline.stack().connect().stop(OutboxPipeline.CONNECTOR);
+        await().atMost(SOON).until(() -> outbox.slotIsFree());
+        List<String> ids = new ArrayList<>();
+        for (int i = 0; i < rows; i++) {
+            ids.add(outbox.insert(OutboxRow.of(aggregateType)).toString());
+        }
+        outbox.execute("SELECT pg_replication_slot_advance('outbox', pg_current_wal_lsn())");
+        pipeline.stack().connect().deleteOffsets(OutboxPipeline.CONNECTOR);
+        pipeline.stack().connect().delete(OutboxPipeline.CONNECTOR);
+        pipeline.deployConnector();
+        return ids;
+    }
+
+    static void stopConnector() {
+        pipeline.stack().connect().delete(OutboxPipeline.CONNECTOR);
+        await().atMost(SOON).until(() -> outbox.slotIsFree());
+    }
+
+    static void send(String topic, String id) throws Exception {
+        send(topic, id, Instant.now());
+    }
+
+    static void send(String topic, String id, Instant time) throws Exception {
+        ProducerRecord<String, String> record =
+                new ProducerRecord<>(topic, null, time.toEpochMilli(), "1", SECRET_PAYLOAD);
+        record.headers().add("id", id.getBytes(UTF_8));
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", pipeline.stack().bootstrapServers());
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.send(record).get();
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.outboxcdc.it;
+
+import io.outboxcdc.it.sql.BaseBackup;
+import io.outboxcdc.it.sql.PostgresVersion;
+import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.stack.OutboxPipeline;
+import io.outboxcdc.stack.sql.OutboxSql;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.Map;
+
+import static io.outboxcdc.it.VerifyRun.CLEAN;
+import static io.outboxcdc.it.VerifyRun.MONITOR;
+import static io.outboxcdc.it.VerifyRun.UNDECIDED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** The check where not all can be known yet. What would break: a guess that passes for a verdict. */
+class VerifyUndecidedIT extends VerifiedPipeline {
+
+    /** What would break: the rows that were never delivered are in no query of the outbox any more, and all is said to be clean. */
+    @Test
+    void whatUpkeepHasTakenOffUnreadLeavesTheResultUndecided() throws Exception {
+        insertAndAwait(OutboxRow.of("sealed"));
+        outbox.execute("INSERT INTO outbox_partition (partition_name, range_from, range_to, sealed_at, kept_because)"
+                + " VALUES ('outbox_unread', now() - interval '2 days', now() - interval '1 day', now(),"
+                + " 'not dropped: slot outbox has confirmed 0/1, not yet 0/2')");
+        try {
+            VerifyRun all = verify("--aggregate-type", "sealed");
+            assertThat(all.exitCode()).as(all.process().everything()).isEqualTo(UNDECIDED);
+            assertThat(all.process().output()).contains("Not compared: outbox_unread, which upkeep has taken off");
+
+            VerifyRun later = verify("--aggregate-type", "sealed", "--since", "1h");
+            later.assertClean();
+        } finally {
+            outbox.execute("DELETE FROM outbox_partition WHERE partition_name = 'outbox_unread'");
+        }
+    }
+
+    /** What would break: events are sent again that are in Kafka, behind somebody else's transaction. */
+    @Test
+    void whatLiesBehindAnOpenTransactionIsOnItsWay() throws Exception {
+        insertAndAwait(OutboxRow.of("behind").key("b1"));
+        try (KafkaProducer<String, String> other = openTransaction("outbox.event.behind", "b1")) {
+            String waiting = outbox.insert(OutboxRow.of("behind").key("b1")).toString();
+
+            VerifyRun run = verify("--aggregate-type", "behind", "--grace", "5s");
+
+            assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+            assertThat(run.ids("on_the_way")).containsExactly(waiting);
+            assertThat(run.process().output()).contains("transaction is open in [outbox.event.behind-");
+            other.abortTransaction();
+        }
+        assertThat(verify("--aggregate-type", "behind").exitCode()).isEqualTo(CLEAN);
+    }
+
+    /** What would break: all is called clean, and a repeat lies where nothing can be read yet. */
+    @Test
+    void aTopicThatCannotBeReadToItsEndIsNotClean() throws Exception {
+        String id = insertAndAwait(OutboxRow.of("hidden").key("1")).toString();
+        try (KafkaProducer<String, String> other = openTransaction("outbox.event.hidden", "1")) {
+            send("outbox.event.hidden", id);
+
+            VerifyRun run = verify("--aggregate-type", "hidden", "--grace", "5s");
+
+            assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+            other.abortTransaction();
+        }
+        assertThat(verify("--aggregate-type", "hidden").ids("duplicated")).containsExactly(id);
+    }
+
+    /** What would break: an event is called lost, and sent again, that is in a topic which was not there at first. */
+    @Test
+    void anOpenTransactionIsWaitedForAlsoInATopicThatIsMadeMeanwhile() throws Exception {
+        insertAndAwait(OutboxRow.of("earlier"));
+        pipeline.stack().connect().stop(OutboxPipeline.CONNECTOR);
+        await().atMost(SOON).until(() -> outbox.slotIsFree());
+        outbox.insert(OutboxRow.of("fresh").key("1"));
+        Outboxctl waiting = start(url(MONITOR), "--aggregate-type", "fresh", "--grace", "180s");
+        await().atMost(SOON).until(() -> waiting.errors().contains("waiting for slot"));
+
+        try (KafkaProducer<String, String> other = openTransaction("outbox.event.fresh", "1")) {
+            pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
+            await().atMost(SOON)
+                    .until(() -> waiting.everything().matches("(?s).*(open transactions in|rows compared).*"));
+            other.abortTransaction();
+        }
+
+        assertThat(waiting.awaitExit(RUN)).as(waiting.everything()).isEqualTo(CLEAN);
+    }
+
+    @Test
+    void rowsThatWaitForAStoppedConnectorAreOnTheWayAndThenArrive() throws Exception {
+        stopConnector();
+        String waiting = outbox.insert(OutboxRow.of("waiting")).toString();
+
+        VerifyRun run = verify("--aggregate-type", "waiting", "--grace", "1s");
+
+        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+        assertThat(run.ids("on_the_way")).containsExactly(waiting);
+        pipeline.deployConnector();
+        assertThat(verify("--aggregate-type", "waiting", "--grace", "180s").exitCode())
+                .isEqualTo(CLEAN);
+    }
+
+    /** What would break: events that only wait for the connector are called lost, and sent again. */
+    @Test
+    void aStandbyWithoutTheSlotDoesNotTellWhatIsLost() throws Exception {
+        insertAndAwait(OutboxRow.of("standby"));
+        Path copy = folder.resolve("standby");
+        String unread;
+        try (TestServer primary = TestServer.start(PostgresVersion.PG18, folder.resolve("primary"))) {
+            try (Connection connection = primary.connect()) {
+                OutboxSql.inFolder(TestHome.path().resolve("sql")).applyTo(connection);
+            }
+            unread = new OutboxTable(primary.address())
+                    .insert(OutboxRow.of("unread"))
+                    .toString();
+            BaseBackup.take(primary, copy);
+        }
+        BaseBackup.makeStandby(copy, "");
+        try (TestServer standby = TestServer.start(PostgresVersion.PG18, copy)) {
+            VerifyRun run = VerifyRun.of(standby.address(), pipeline.stack().bootstrapServers(), folder);
+
+            assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+            assertThat(run.ids("on_the_way")).containsExactly(unread);
+            assertThat(run.process().output()).contains("is on the primary alone");
+        }
+    }
+
+    /** Somebody else's, in the partition of this key. */
+    private static KafkaProducer<String, String> openTransaction(String topic, String key) throws Exception {
+        Map<String, Object> settings = Map.of(
+                ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
+                pipeline.stack().bootstrapServers(),
+                ProducerConfig.TRANSACTIONAL_ID_CONFIG,
+                "somebody-else",
+                ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,
+                (int) RUN.toMillis());
+        KafkaProducer<String, String> other =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        other.initTransactions();
+        other.beginTransaction();
+        other.send(new ProducerRecord<>(topic, key, "not an event")).get();
+        return other;
+    }
+}
