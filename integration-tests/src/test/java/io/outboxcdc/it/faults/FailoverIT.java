@@ -5,6 +5,7 @@ import io.outboxcdc.it.Shell;
 import io.outboxcdc.it.sql.BaseBackup;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.monitor.SlotMonitor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,8 @@ class FailoverIT {
                 ServiceAddress address = ServiceAddress.leadingTo(primary.port());
                 FaultStack stack = FaultStack.startOn(address.postgres(), profile);
                 TestServer standby = standbyOf(primary, primary.port(), version);
+                SlotMonitor monitor = TrialMonitor.start(
+                        folder, address.postgres(), stack.stack().connectUrl(), "database.shop.user=outbox_monitor");
                 Trial trial = stack.trial("failover to a standby, " + version)) {
             primary.run(statements(WAIT_FOR_STANDBY));
             awaitReady(standby);
@@ -58,6 +61,11 @@ class FailoverIT {
             Outcome outcome = trial.finish();
             assertThat(outcome).matches(Outcome::keepsThePromise);
             assertThat(outcome.taskRestarts()).isZero();
+            assertThat(stack.verify(folder).assertClean().count("rows"))
+                    .isEqualTo(Long.parseLong(standby.one("SELECT count(*) FROM outbox")));
+            await().atMost(SOON)
+                    .untilAsserted(
+                            () -> assertThat(TrialMonitor.status(monitor)).contains("\"state\":\"OK\""));
         }
     }
 

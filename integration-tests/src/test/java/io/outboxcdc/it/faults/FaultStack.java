@@ -2,6 +2,7 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.VerifyRun;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.StoredOffset;
 import io.outboxcdc.monitor.read.ConnectReader;
@@ -222,6 +223,15 @@ final class FaultStack implements AutoCloseable {
                 .flatMap(connector -> connector.offset().value())
                 .flatMap(Function.identity())
                 .flatMap(StoredOffset::farthest);
+    }
+
+    /** What {@code outboxctl verify} says of a stack that was {@linkplain #startOn started on} a server of the test. */
+    VerifyRun verify(Path folder) throws Exception {
+        List<String> options = new ArrayList<>(List.of("--grace", DEPLOYMENT.toSeconds() + "s"));
+        if (profile == Profile.AT_LEAST_ONCE) {
+            options.add("--at-least-once");
+        }
+        return VerifyRun.of(stack(), folder, options.toArray(String[]::new));
     }
 
     Connection open() throws SQLException {

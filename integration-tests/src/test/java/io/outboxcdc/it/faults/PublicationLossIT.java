@@ -106,7 +106,9 @@ class PublicationLossIT {
             SlotRecovery.perform(stack, since);
             FaultStack.write(server.address(), trial, TRANSACTIONS);
 
-            return trial.finish();
+            Outcome outcome = trial.finish();
+            assertThat(stack.verify(folder).count("lost")).isZero();
+            return outcome;
         }
     }
 

@@ -27,6 +27,9 @@ class RestoreIT {
     private static final PostgresVersion VERSION = PostgresVersion.PG18;
     private static final Duration SOON = Duration.ofMinutes(2);
 
+    /** Transactions of four events that surely come after the backup, whatever the load does. */
+    private static final int FORGOTTEN = 5;
+
     @TempDir
     private Path folder;
 
@@ -41,6 +44,7 @@ class RestoreIT {
             try (Trial before = stack.trial("a backup under load")) {
                 since = SlotRecovery.now(stack);
                 BaseBackup.take(old, folder.resolve("backup"));
+                FaultStack.write(address.postgres(), before, FORGOTTEN);
                 stack.execute("SELECT pg_switch_wal()");
                 stack.awaitConfirmed();
                 assertThat(before.finish()).matches(Outcome::keepsThePromise);
@@ -55,6 +59,8 @@ class RestoreIT {
                     after.fault(() -> SlotRecovery.perform(stack, since));
 
                     assertThat(after.finish()).matches(Outcome::keepsThePromise);
+                    assertThat(stack.verify(folder).assertClean().count("unknown"))
+                            .isGreaterThanOrEqualTo(FORGOTTEN * 4);
                 }
             }
         }

@@ -8,7 +8,10 @@ import io.outboxcdc.monitor.read.ConnectTarget;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +38,13 @@ final class TrialMonitor {
                         Map.of(),
                         List.of()),
                 Duration.ofSeconds(10));
+    }
+
+    /** The JSON that it has of its slots and connectors. */
+    static String status(SlotMonitor monitor) throws IOException {
+        try (InputStream answer = monitor.url().resolve("/api/status").toURL().openStream()) {
+            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     /** It calls the database {@code shop} and the Connect cluster {@code main}; {@code more} are further lines of its file. */

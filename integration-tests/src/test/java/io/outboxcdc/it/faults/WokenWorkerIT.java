@@ -8,9 +8,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +49,8 @@ class WokenWorkerIT {
 
             Outcome outcome = wakeWhenItsSuccessorHasDied(stack, sleeper, monitor -> {
                 await().atMost(Duration.ofMinutes(3)).until(sleeper.rest()::isReady);
-                stack.mendAnOffsetThatWentBack(sleeper, () -> status(monitor).contains("\"OFFSET_GAP\""));
+                stack.mendAnOffsetThatWentBack(
+                        sleeper, () -> TrialMonitor.status(monitor).contains("\"OFFSET_GAP\""));
             });
 
             assertThat(outcome).matches(Outcome::keepsThePromise);
@@ -73,12 +71,6 @@ class WokenWorkerIT {
                 });
             }
             return trial.finish();
-        }
-    }
-
-    private static String status(SlotMonitor monitor) throws IOException {
-        try (InputStream answer = monitor.url().resolve("/api/status").toURL().openStream()) {
-            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
