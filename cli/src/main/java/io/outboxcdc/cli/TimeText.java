@@ -45,8 +45,9 @@ final class TimeText {
         try {
             return OffsetDateTime.parse(text).toInstant();
         } catch (DateTimeException e) {
-            throw new IllegalArgumentException("'" + text
-                    + "' is no time; give one with its offset, such as 2026-11-30T12:00:00Z, or 24h for a day ago.");
+            throw new IllegalArgumentException(
+                    "'" + text
+                            + "' is no time; give one with its offset, such as 2026-11-30T12:00:00Z, or how long ago with s, m, h or d: 24h.");
         }
     }
 }

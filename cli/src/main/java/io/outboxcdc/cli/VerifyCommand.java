@@ -40,7 +40,8 @@ import java.util.concurrent.Callable;
             "2:the arguments were wrong",
             "3:not clean: at least one event is lost, duplicated, out of order or dead-lettered",
             "4:undecided: no fault found, and some rows are still on the way, or older than what the topics hold, or in a"
-                    + " partition that upkeep has taken off; or a topic has an open transaction; or there is no row to compare"
+                    + " partition that upkeep has taken off; or a topic has an open transaction; or there is no row to compare, or none whose"
+                    + " order --order-by tells"
         })
 final class VerifyCommand implements Callable<Integer> {
 
@@ -73,7 +74,7 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         VerifyOptions options = arguments.options(kafka.client(), topics.topics());
-        requireAPlaceForTheJson();
+        clearAPlaceForTheJson();
         PrintWriter out = command.commandLine().getOut();
         VerifyProgress progress = new VerifyProgress(command.commandLine().getErr());
         Report report = new Report();
@@ -96,8 +97,8 @@ final class VerifyCommand implements Callable<Integer> {
         }
     }
 
-    /** Before the comparison, which may take long, and whose result would be gone. */
-    private void requireAPlaceForTheJson() {
+    /** Before the comparison, which may take long, and whose result would be gone; when it fails, an earlier result must not pass for its own. */
+    private void clearAPlaceForTheJson() {
         if (json == null || json.equals(STANDARD_OUTPUT)) {
             return;
         }
@@ -105,6 +106,13 @@ final class VerifyCommand implements Callable<Integer> {
         Path folder = file.getParent();
         if (folder == null || !Files.isDirectory(folder) || Files.isDirectory(file)) {
             throw UsageError.of(command, "--json is " + json + "; name a file in a folder that exists.");
+        }
+        try {
+            if (Files.isRegularFile(file)) {
+                Files.write(file, new byte[0]);
+            }
+        } catch (IOException e) {
+            throw unwritable(e);
         }
     }
 
@@ -116,8 +124,12 @@ final class VerifyCommand implements Callable<Integer> {
         try (Writer file = Files.newBufferedWriter(Path.of(json))) {
             report.write(file, options, result, atLeastOnce);
         } catch (IOException e) {
-            throw new CommandFailure("--json: the file " + json + " cannot be written: " + e.getMessage(), e);
+            throw unwritable(e);
         }
+    }
+
+    private CommandFailure unwritable(IOException e) {
+        return new CommandFailure("--json: the file " + json + " cannot be written: " + e.getMessage(), e);
     }
 
     private static FindingSink both(FindingSink one, FindingSink other) {

@@ -97,6 +97,17 @@ class RelayToolsIT {
         assertThat(run.ids("on_the_way")).containsExactly(waiting.toString());
     }
 
+    /** What would break: a run before the commit cannot see the row, and the next one leaves it out. */
+    @Test
+    void aRowThatWasBegunBeforeAWindowAndMarkedWithinItBelongsToIt() throws Exception {
+        publish("long");
+        UUID lost = outbox.insert(OutboxRow.of("long"));
+        outbox.execute("UPDATE outbox SET created_at = now() - interval '2 hours', published_at = now() WHERE id = '"
+                + lost + "'");
+
+        assertThat(verify("long", "--since", "1h").ids("lost")).containsExactly(lost.toString());
+    }
+
     /** What would break: advice to apply scripts that refuse such an outbox. */
     @Test
     void upkeepAndAPipelineOfItsOwnAreToldThatTheRelayPublishes() throws Exception {

@@ -63,6 +63,13 @@ abstract class VerifiedPipeline {
         return Outboxctl.startWith(Map.of("PGPASSWORD", PASSWORD), arguments.toArray(String[]::new));
     }
 
+    /** An outbox that no connector reads: id, type, aggregate, time, and these columns. */
+    static void createTable(String name, String columns) throws SQLException {
+        outbox.execute("CREATE TABLE %s (id uuid, aggregate_type text, aggregate_id text, created_at timestamptz, %s)"
+                .formatted(name, columns));
+        outbox.execute("GRANT SELECT ON %s TO %s".formatted(name, MONITOR));
+    }
+
     static String url(String user) {
         PostgresAddress address = pipeline.stack().postgres();
         return "jdbc:postgresql://%s:%d/%s?user=%s".formatted(address.host(), address.port(), address.database(), user);

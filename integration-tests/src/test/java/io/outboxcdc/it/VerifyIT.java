@@ -6,6 +6,8 @@ import io.outboxcdc.cli.demo.CommitClock;
 import io.outboxcdc.cli.demo.DemoSchema;
 import io.outboxcdc.cli.demo.OrderWriters;
 import io.outboxcdc.client.ledger.Ledger;
+import io.outboxcdc.it.sql.PostgresVersion;
+import io.outboxcdc.it.sql.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.Tag;
@@ -257,6 +259,42 @@ class VerifyIT extends VerifiedPipeline {
 
         assertThat(refused.awaitExit(RUN)).isEqualTo(NOT_CHECKED);
         assertThat(refused.errors()).contains("slot outbox belongs to database " + given.database(), "--slot");
+    }
+
+    /** What would break: a script reads yesterday's verdict. */
+    @Test
+    void aRunThatFailsLeavesNoEarlierReport() throws Exception {
+        Path report = Files.writeString(folder.resolve("earlier.json"), "{\"verdict\":\"clean\"}");
+
+        Outboxctl failed = start(url("nobody"), "--json", report.toString());
+
+        assertThat(failed.awaitExit(RUN)).isEqualTo(NOT_CHECKED);
+        assertThat(report).isEmptyFile();
+    }
+
+    /** What would break: partitions that wait for a slot go unseen, or an error quotes a payload. */
+    @Test
+    void aHiddenListOfPartitionsAndAPayloadThatIsNoJsonAreNamedWithoutItsText() throws Exception {
+        try (TestServer server = TestServer.start(PostgresVersion.PG14, folder.resolve("server"))) {
+            server.run(
+                    "CREATE TABLE outbox (id uuid, aggregate_type text, aggregate_id text, payload text) PARTITION BY LIST (aggregate_type)",
+                    "CREATE TABLE outbox_rest PARTITION OF outbox DEFAULT",
+                    "CREATE TABLE outbox_partition ()",
+                    "INSERT INTO outbox VALUES (gen_random_uuid(), 'order', '1', '{not-to-be-shown')",
+                    "CREATE ROLE reader LOGIN",
+                    "GRANT SELECT ON outbox TO reader");
+            String url = RelayStack.jdbcUrl(server.address()) + "?user=";
+
+            Outboxctl hidden = start(url + "reader");
+            assertThat(hidden.awaitExit(RUN)).isEqualTo(NOT_CHECKED);
+            assertThat(hidden.errors()).contains("GRANT SELECT ON public.outbox_partition TO reader;");
+
+            Outboxctl noJson = start(url + "postgres", "--order-by", "payload:/version");
+            assertThat(noJson.awaitExit(RUN)).isEqualTo(NOT_CHECKED);
+            assertThat(noJson.errors())
+                    .contains("has no JSON in column payload")
+                    .doesNotContain("{not");
+        }
     }
 
     @Test

@@ -5,15 +5,23 @@ import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.sql.OutboxSql;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 import static io.outboxcdc.it.VerifyRun.CLEAN;
 import static io.outboxcdc.it.VerifyRun.MONITOR;
@@ -25,12 +33,20 @@ import static org.awaitility.Awaitility.await;
 class VerifyUndecidedIT extends VerifiedPipeline {
 
     /** What would break: the rows that were never delivered are in no query of the outbox any more, and all is said to be clean. */
-    @Test
-    void whatUpkeepHasTakenOffUnreadLeavesTheResultUndecided() throws Exception {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "slot outbox has confirmed 0/1, not yet 0/2 | 0/2",
+                "it waits for archived_at | FF/0",
+            })
+    void whatUpkeepHasTakenOffUnreadLeavesTheResultUndecided(String reason, String position) throws Exception {
         insertAndAwait(OutboxRow.of("sealed"));
-        outbox.execute("INSERT INTO outbox_partition (partition_name, range_from, range_to, sealed_at, kept_because)"
-                + " VALUES ('outbox_unread', now() - interval '2 days', now() - interval '1 day', now(),"
-                + " 'not dropped: slot outbox has confirmed 0/1, not yet 0/2')");
+        outbox.execute(
+                "INSERT INTO outbox_partition (partition_name, range_from, range_to, sealed_at, sealed_lsn, kept_because)"
+                        + " VALUES ('outbox_unread', now() - interval '2 days', now() - interval '1 day', now(), '"
+                        + position
+                        + "', 'not dropped: " + reason + "')");
         try {
             VerifyRun all = verify("--aggregate-type", "sealed");
             assertThat(all.exitCode()).as(all.process().everything()).isEqualTo(UNDECIDED);
@@ -132,6 +148,60 @@ class VerifyUndecidedIT extends VerifiedPipeline {
             assertThat(run.ids("on_the_way")).containsExactly(unread);
             assertThat(run.process().output()).contains("is on the primary alone");
         }
+    }
+
+    /** What would break: a script stays green for ever, and no order was ever looked at. */
+    @Test
+    void anOrderThatPlacesNoRowIsNotClean() throws Exception {
+        insertAndAwait(OutboxRow.of("unplaced"));
+
+        VerifyRun run = verify("--aggregate-type", "unplaced", "--order-by", "created_at");
+
+        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+        assertThat(run.process().output()).contains("created_at does not tell their place");
+    }
+
+    /** What would break: events are sent again that only wait for the relay, because a slot has gone past them. */
+    @ParameterizedTest
+    @CsvSource({"to_the_relay, timestamptz", "to_the_connector, timestamptz DEFAULT now()"})
+    void rowsWithoutAMarkAreOnTheWayDuringAHandOver(String table, String mark) throws Exception {
+        insertAndAwait(OutboxRow.of("handed"));
+        String id = UUID.randomUUID().toString();
+        createTable(table, "seq bigint, attempts int, published_at " + mark);
+        outbox.execute("INSERT INTO %s VALUES ('%s', 'handed', '1', now(), 1, 0, NULL)".formatted(table, id));
+
+        VerifyRun run = verify("--table", table, "--aggregate-type", "handed", "--grace", "180s");
+
+        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+        assertThat(run.ids("on_the_way")).containsExactly(id);
+        assertThat(run.process().output()).contains("wait for the polling relay");
+    }
+
+    /** What would break: a sound pipeline with at least once is out of order whenever retention cuts through a repeated batch. */
+    @Test
+    void aRepeatWhoseFirstRecordWasDroppedIsNotCalledLate() throws Exception {
+        createTable("cut", "seq bigint");
+        List<String> ids =
+                List.of(UUID.randomUUID().toString(), UUID.randomUUID().toString());
+        for (int seq = 0; seq < ids.size(); seq++) {
+            outbox.execute("INSERT INTO cut VALUES ('%s', 'cut', '1', now(), %d)".formatted(ids.get(seq), seq));
+        }
+        try (Admin admin =
+                Admin.create(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()))) {
+            NewTopic topic = new NewTopic("old.cut", 1, (short) 1).configs(Map.of("retention.bytes", "1000000"));
+            admin.createTopics(List.of(topic)).all().get();
+            for (int sent : List.of(0, 1, 0, 1)) {
+                send("old.cut", ids.get(sent));
+            }
+            admin.deleteRecords(Map.of(new TopicPartition("old.cut", 0), RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+        }
+
+        VerifyRun run = verify("--table", "cut", "--topics", "old.cut", "--order-by", "seq", "--at-least-once");
+
+        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+        assertThat(run.ids("not_retained")).containsExactly(ids.get(0));
     }
 
     /** Somebody else's, in the partition of this key. */

@@ -38,7 +38,7 @@ class VerifyWindowIT extends VerifiedPipeline {
                 Statement statement = connection.createStatement()) {
             connection.setAutoCommit(false);
             statement.execute("INSERT INTO public.outbox (id, aggregate_type, aggregate_id, event_type, payload)"
-                    + " VALUES (gen_random_uuid(), 'long', 'l1', 'Begun', '{}')");
+                    + " VALUES (gen_random_uuid(), 'long', '1', 'Begun', '{}')");
             since = Instant.now();
             connection.commit();
         }
@@ -106,6 +106,20 @@ class VerifyWindowIT extends VerifiedPipeline {
         VerifyRun run = verify("--aggregate-type", "resent", "--since", timeOf(rows.get(1)), "--look-back", "1h");
 
         run.assertClean();
+    }
+
+    /** What would break: one old row that is no JSON keeps every window from being checked. */
+    @Test
+    void aPayloadThatIsNoJsonHasNoPlaceInTheOrderAndStopsNothing() throws Exception {
+        String id = UUID.randomUUID().toString();
+        createTable("texts", "payload text");
+        outbox.execute(
+                "INSERT INTO texts VALUES (gen_random_uuid(), 'text', '1', now() - interval '3 days', '{no json'),"
+                        + " ('" + id + "', 'text', '1', now(), '{\"version\": 1}')");
+        send("texts.topic", id);
+
+        verify("--table", "texts", "--topics", "texts.topic", "--since", "1h", "--order-by", "payload:/version")
+                .assertClean();
     }
 
     private static String timeOf(String id) throws SQLException {

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
  * @param table the table's name, quoted where that is needed
  * @param types the columns and their types
  * @param relayed whether the polling relay publishes what is written now: see {@code sql/65_polling.sql}
+ * @param validatesInput whether the server can tell JSON from other text without an error, as from PostgreSQL 16 on
  */
-record OutboxColumns(String table, Map<String, String> types, boolean relayed) {
+record OutboxColumns(String table, Map<String, String> types, boolean relayed, boolean validatesInput) {
 
     /** The order in which the relay publishes the events of an aggregate. */
     static final OrderSource RELAYS_ORDER = new OrderSource.Column("seq");
@@ -46,11 +47,23 @@ record OutboxColumns(String table, Map<String, String> types, boolean relayed) {
                     relayed |= rows.getString(2).equals(PUBLISHED_AT) && !rows.getBoolean(4);
                 }
             }
-            OutboxColumns columns =
-                    new OutboxColumns(name, types, relayed && types.keySet().containsAll(List.of("seq", "attempts")));
+            OutboxColumns columns = new OutboxColumns(
+                    name,
+                    types,
+                    relayed && hasMarks(types),
+                    connection.getMetaData().getDatabaseMajorVersion() >= 16);
             columns.check(table);
             return columns;
         }
+    }
+
+    /** Rows without a mark are the relay's, also when a hand-over has given new ones to the connector. */
+    boolean hasMarks() {
+        return hasMarks(types);
+    }
+
+    private static boolean hasMarks(Map<String, String> types) {
+        return types.keySet().containsAll(List.of(PUBLISHED_AT, "seq", "attempts"));
     }
 
     boolean hasTime() {
@@ -77,7 +90,7 @@ record OutboxColumns(String table, Map<String, String> types, boolean relayed) {
         } else if (order instanceof OrderSource.Member member) {
             columns.add(quoted(member.column()));
         }
-        if (relayed) {
+        if (hasMarks()) {
             columns.add(PUBLISHED_AT);
         }
         return "GRANT SELECT (%s) ON %s TO %s".formatted(String.join(", ", columns), table, role);
@@ -93,7 +106,7 @@ record OutboxColumns(String table, Map<String, String> types, boolean relayed) {
                 ? "CASE WHEN isfinite(created_at) THEN"
                         + " (extract(epoch FROM least(created_at, '9999-12-31')) * 1000000)::bigint END"
                 : "NULL::bigint";
-        if (relayed) {
+        if (hasMarks()) {
             micros = "CASE WHEN published_at IS NULL THEN %d ELSE %s END".formatted(UNPUBLISHED, micros);
         }
         return "SELECT id::text, %s::text, %s::text, %s, %s, %s FROM %s WHERE %s"
@@ -130,7 +143,12 @@ record OutboxColumns(String table, Map<String, String> types, boolean relayed) {
         }
         if (order instanceof OrderSource.Member member) {
             String path = member.path().stream().map(OutboxColumns::literal).collect(Collectors.joining(", "));
-            return counter("(%s::jsonb #>> ARRAY[%s])".formatted(quoted(member.column()), path));
+            String column = quoted(member.column());
+            String value = "(%s::jsonb #>> ARRAY[%s])".formatted(column, path);
+            return counter(
+                    validatesInput && !"jsonb".equals(types.get(member.column()))
+                            ? "(CASE WHEN pg_input_is_valid(%s::text, 'jsonb') THEN %s END)".formatted(column, value)
+                            : value);
         }
         return "NULL::bigint, 0";
     }

@@ -13,9 +13,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -35,8 +32,7 @@ final class OutboxDatabase implements AutoCloseable {
      * @param readAt the server's time then
      * @param absentTypes aggregate types that were asked for and that no row has
      * @param published where the polling relay publishes: the query that says whether it has published all of these rows
-     * @param takenOff partitions of that time whose rows were not read: upkeep has taken them off the outbox, and kept them since a slot
-     *     had not confirmed their events
+     * @param marked whether the table has the relay's marks, whoever publishes now
      */
     record RowsRead(
             long rows,
@@ -45,19 +41,12 @@ final class OutboxDatabase implements AutoCloseable {
             Instant readAt,
             List<String> absentTypes,
             Optional<String> published,
-            List<String> takenOff) {}
+            boolean marked) {}
 
     private static final String SCHEME = "jdbc:postgresql:";
     private static final int FETCH_ROWS = 5_000;
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
-
-    private static final String KNOWS_PARTITIONS = "SELECT coalesce(to_regclass(?) = to_regclass('public.outbox')"
-            + " AND has_table_privilege(to_regclass('public.outbox_partition'), 'SELECT'), false)";
-
-    private static final String TAKEN_OFF = """
-            SELECT partition_name FROM public.outbox_partition
-            WHERE sealed_at IS NOT NULL AND dropped_at IS NULL AND kept_because LIKE 'not dropped: slot%' AND range_to > ?
-            ORDER BY range_to""";
+    private static final Set<String> NO_JSON = Set.of("22P02", "22P05");
 
     private final Connection connection;
 
@@ -116,10 +105,9 @@ final class OutboxDatabase implements AutoCloseable {
             Optional<String> published = columns.relayed()
                     ? Optional.of(columns.isPublishedUpTo(text(columns.lastUnpublished())))
                     : Optional.empty();
-            List<String> takenOff = takenOff(options);
             connection.commit();
             connection.setAutoCommit(true);
-            return new RowsRead(rows, position, order, readAt, List.copyOf(absentTypes), published, takenOff);
+            return new RowsRead(rows, position, order, readAt, List.copyOf(absentTypes), published, columns.hasMarks());
         } catch (SQLException e) {
             throw new CannotVerifyException(
                     "The rows of %s cannot be read: %s".formatted(options.table(), e.getMessage()), e);
@@ -165,8 +153,10 @@ final class OutboxDatabase implements AutoCloseable {
             VerifyProgress progress,
             Set<String> absentTypes)
             throws SQLException {
-        // The relay's mark overwrites the time of a row's commit.
         boolean sinceCommit = options.since().isPresent() && !columns.relayed() && keepsCommitTimes();
+        if (TakenOffPartitions.areHidden(connection, options.table())) {
+            throw refusal(columns, order, sinceCommit, true);
+        }
         RowChoice choice = RowChoice.of(options, columns, sinceCommit);
         try (PreparedStatement query = connection.prepareStatement(columns.query(order, choice))) {
             for (int i = 0; i < choice.values().size(); i++) {
@@ -180,7 +170,7 @@ final class OutboxDatabase implements AutoCloseable {
                         absentTypes.remove(note(rows, columns, ledger, retention));
                         count++;
                     } else {
-                        noteNeighbour(rows, ledger);
+                        noteNeighbour(rows, ledger, retention);
                     }
                     progress.count("rows read", ++all);
                 }
@@ -189,10 +179,14 @@ final class OutboxDatabase implements AutoCloseable {
         } catch (SQLException e) {
             if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 connection.rollback();
-                String role = text("SELECT quote_ident(current_user)");
+                throw refusal(columns, order, sinceCommit, false);
+            }
+            if (order instanceof OrderSource.Member member && NO_JSON.contains(String.valueOf(e.getSQLState()))) {
+                // The server's message quotes the payload.
                 throw new CannotVerifyException(
-                        "Role %s may not read what the check needs of %s. Let its owner run: %s;"
-                                .formatted(role, columns.table(), columns.grant(role, order, sinceCommit)));
+                        ("A row of %s has no JSON in column %s, which --order-by names. Name another"
+                                        + " source of the order, or leave the row out by --aggregate-type or --look-back.")
+                                .formatted(columns.table(), member.column()));
             }
             throw e;
         }
@@ -205,21 +199,25 @@ final class OutboxDatabase implements AutoCloseable {
                 .orElseThrow(() -> new CannotVerifyException("Column id of table %s (%s) holds a value that is no UUID;"
                                 .formatted(columns.table(), columns.types().get("id"))
                         + " the check knows events by UUIDs only."));
-        long createdAt = row.getLong(4);
-        if (row.wasNull()) {
-            createdAt = Long.MIN_VALUE;
-        }
+        long createdAt = createdAt(row);
         Aggregate aggregate = aggregate(row);
         ledger.committed(id, aggregate, createdAt, retention.holds(aggregate.type(), createdAt), sequence(row));
         return aggregate.type();
     }
 
-    private static void noteNeighbour(ResultSet row, Reconciliation ledger) throws SQLException {
+    private static void noteNeighbour(ResultSet row, Reconciliation ledger, TopicRetention retention)
+            throws SQLException {
         // Ids of another kind are no reason to refuse: a window may be chosen to leave them out.
         Optional<UUID> id = EventId.parse(orEmpty(row.getString(1)));
         if (id.isPresent()) {
-            ledger.neighbour(id.get(), aggregate(row), sequence(row));
+            Aggregate aggregate = aggregate(row);
+            ledger.neighbour(id.get(), aggregate, retention.holds(aggregate.type(), createdAt(row)), sequence(row));
         }
+    }
+
+    private static long createdAt(ResultSet row) throws SQLException {
+        long micros = row.getLong(4);
+        return row.wasNull() ? Long.MIN_VALUE : micros;
     }
 
     private static Aggregate aggregate(ResultSet row) throws SQLException {
@@ -235,28 +233,16 @@ final class OutboxDatabase implements AutoCloseable {
         return text == null ? "" : text;
     }
 
-    private List<String> takenOff(VerifyOptions options) throws SQLException {
-        List<String> partitions = new ArrayList<>();
-        try (PreparedStatement known = connection.prepareStatement(KNOWS_PARTITIONS)) {
-            known.setString(1, options.table());
-            try (ResultSet row = known.executeQuery()) {
-                row.next();
-                if (!row.getBoolean(1)) {
-                    return partitions;
-                }
-            }
-        }
-        try (PreparedStatement query = connection.prepareStatement(TAKEN_OFF)) {
-            query.setObject(
-                    1,
-                    options.since().map(since -> since.atOffset(ZoneOffset.UTC)).orElse(OffsetDateTime.MIN));
-            try (ResultSet row = query.executeQuery()) {
-                while (row.next()) {
-                    partitions.add(row.getString(1));
-                }
-            }
-        }
-        return partitions;
+    private CannotVerifyException refusal(
+            OutboxColumns columns, OrderSource order, boolean sinceCommit, boolean partitionsHidden)
+            throws SQLException {
+        String role = text("SELECT quote_ident(current_user)");
+        return new CannotVerifyException("Role %s may not read what the check needs of %s. Let its owner run: %s;%s"
+                .formatted(
+                        role,
+                        columns.table(),
+                        columns.grant(role, order, sinceCommit),
+                        partitionsHidden ? " GRANT SELECT ON public.outbox_partition TO " + role + ";" : ""));
     }
 
     private String text(String query) throws SQLException {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Which rows are read, and which of these were asked for. The others are their neighbours in time: an event may be
@@ -21,7 +22,7 @@ record RowChoice(String asked, String read, List<Object> values) {
     /**
      * What these options choose.
      *
-     * @param sinceCommit whether a row belongs to the time of its commit too
+     * @param sinceCommit whether the server's commit times tell when a row was committed
      * @throws CannotVerifyException when a time is asked for, and the table has none
      */
     static RowChoice of(VerifyOptions options, OutboxColumns columns, boolean sinceCommit) {
@@ -30,15 +31,19 @@ record RowChoice(String asked, String read, List<Object> values) {
                     "Table %s has no column created_at, so --since and --until cannot be applied."
                             .formatted(columns.table()));
         }
+        // The relay's mark overwrites the time of a row's commit, and comes after it.
+        Optional<String> committed = columns.relayed()
+                ? Optional.of("coalesce(published_at, 'infinity')")
+                : Optional.of("pg_xact_commit_timestamp(xmin)").filter(time -> sinceCommit);
         List<Object> values = new ArrayList<>();
         List<String> asked = new ArrayList<>(List.of("true"));
-        options.since().ifPresent(since -> asked.add(since(since, sinceCommit, values)));
+        options.since().ifPresent(since -> asked.add(since(since, committed, values)));
         options.until().ifPresent(until -> {
             asked.add("created_at < ?");
             values.add(until.atOffset(ZoneOffset.UTC));
         });
         List<String> read = new ArrayList<>(List.of("true"));
-        options.readSince().ifPresent(since -> read.add(since(since, sinceCommit, values)));
+        options.readSince().ifPresent(since -> read.add(since(since, committed, values)));
         if (!options.aggregateTypes().isEmpty()) {
             read.add(columns.typeColumn() + "::text = ANY (?)");
             values.add(options.aggregateTypes().toArray(String[]::new));
@@ -46,8 +51,8 @@ record RowChoice(String asked, String read, List<Object> values) {
         return new RowChoice(String.join(" AND ", asked), String.join(" AND ", read), List.copyOf(values));
     }
 
-    private static String since(Instant time, boolean sinceCommit, List<Object> values) {
-        if (!sinceCommit) {
+    private static String since(Instant time, Optional<String> committed, List<Object> values) {
+        if (committed.isEmpty()) {
             values.add(time.atOffset(ZoneOffset.UTC));
             return "created_at >= ?";
         }
@@ -55,6 +60,6 @@ record RowChoice(String asked, String read, List<Object> values) {
         values.add(time.minus(LONGEST_TRANSACTION).atOffset(ZoneOffset.UTC));
         values.add(time.atOffset(ZoneOffset.UTC));
         values.add(time.atOffset(ZoneOffset.UTC));
-        return "created_at >= ? AND (created_at >= ? OR pg_xact_commit_timestamp(xmin) >= ?)";
+        return "created_at >= ? AND (created_at >= ? OR %s >= ?)".formatted(committed.get());
     }
 }

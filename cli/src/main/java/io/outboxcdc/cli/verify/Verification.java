@@ -49,7 +49,8 @@ public final class Verification {
             RowsRead rows = database.readInto(ledger, retention, options, progress);
             SlotState slots = SlotState.await(database.connection(), options.slots(), rows, options.grace(), progress);
             Set<TopicPartition> unreadable = topics.awaitTransactions(options.grace(), progress);
-            return compare(topics, ledger, endsBefore, rows, slots, retention, unreadable);
+            Unread unread = new Unread(TakenOffPartitions.read(database.connection(), options), unreadable);
+            return compare(topics, ledger, endsBefore, rows, slots, retention, unread);
         } catch (UncheckedIOException e) {
             throw new CannotVerifyException(e.getMessage() + " Name another folder with --temp-folder.", e);
         }
@@ -62,7 +63,7 @@ public final class Verification {
             RowsRead rows,
             SlotState slots,
             TopicRetention retention,
-            Set<TopicPartition> unreadable)
+            Unread unread)
             throws InterruptedException {
         Map<TopicPartition, Long> ends = topics.ends();
         if (ends.isEmpty() && rows.rows() > 0) {
@@ -75,7 +76,8 @@ public final class Verification {
         }
         Map<TopicPartition, Long> beginnings = topics.beginnings();
         Settlement settlement = new Settlement(
-                unreadable.isEmpty() ? settledUntilMicros(slots, rows) : Long.MIN_VALUE, options.wholeTable());
+                unread.behindTransactions().isEmpty() ? settledUntilMicros(slots, rows) : Long.MIN_VALUE,
+                options.wholeTable());
 
         Map<TopicPartition, Long> starts =
                 options.readSince().map(since -> topics.from(since, ends)).orElse(beginnings);
@@ -92,12 +94,12 @@ public final class Verification {
                 .ifPresent(since -> notes.add(
                         "Because of --look-back, a repeat or a wrong order may be missed that takes a row or a record from"
                                 + " before %s to see.".formatted(since)));
-        if (!unreadable.isEmpty()) {
-            notes.add(
-                    "A producer's transaction is open in %s, and consumers see nothing behind it yet. Run again when it has ended;"
-                                    .formatted(unreadable)
-                            + " kafka-transactions.sh find-hanging names one that does not end.");
-        }
+        notes.addAll(unread.notes());
+        // A misspelt pointer places no row, and would be clean for ever.
+        boolean blind = options.orderBy().isPresent()
+                && !(rows.order() instanceof OrderSource.None)
+                && tally.withoutSequence() > 0
+                && tally.withoutSequence() == tally.committed() - tally.sentAgain();
         return new VerifyResult(
                 tally,
                 topics.records(),
@@ -105,7 +107,7 @@ public final class Verification {
                 topics.names(),
                 slots,
                 rows.order(),
-                rows.takenOff().isEmpty() && unreadable.isEmpty(),
+                unread.isNothing() && !blind,
                 notes);
     }
 
@@ -125,9 +127,9 @@ public final class Verification {
 
     private long settledUntilMicros(SlotState slots, RowsRead rows) {
         return switch (slots) {
-            case CONFIRMED, RELAYED -> Long.MAX_VALUE;
-            // All but the rows that were read as unpublished.
-            case RELAYING -> OutboxColumns.UNPUBLISHED - 1;
+            case RELAYED -> Long.MAX_VALUE;
+            // All but the rows that were read as unpublished: these are the relay's, whatever a slot has confirmed.
+            case CONFIRMED, RELAYING -> OutboxColumns.UNPUBLISHED - 1;
             case BEHIND, ELSEWHERE -> Long.MIN_VALUE;
             case MISSING -> rows.readAt().minus(options.grace()).toEpochMilli() * 1_000;
         };
@@ -137,8 +139,9 @@ public final class Verification {
         List<String> notes = new ArrayList<>();
         boolean unseen = tally.count(Kind.LOST) + tally.count(Kind.ON_THE_WAY) > 0;
         if (slots == SlotState.BEHIND && unseen) {
-            notes.add("Slot %s %s within %d s: rows that are not in Kafka may be on the way, or lost. Run again later."
-                    .formatted(names(), slots.meaning(), options.grace().toSeconds()));
+            notes.add(
+                    "Slot %s %s within %d s: rows that are not in Kafka may be on the way, or lost. See that its connector runs, then run again."
+                            .formatted(names(), slots.meaning(), options.grace().toSeconds()));
         }
         if (slots == SlotState.ELSEWHERE && unseen) {
             notes.add(
@@ -165,14 +168,12 @@ public final class Verification {
                             .formatted(options.grace().toSeconds())
                     + " and holds up its aggregate.");
         }
-        if (tally.count(Kind.NOT_RETAINED) > 0) {
-            notes.add("Rows that are not in Kafka may have been delivered and dropped since: %s."
-                    .formatted(retention.reason()));
+        if (slots == SlotState.CONFIRMED && tally.count(Kind.ON_THE_WAY) > 0 && rows.marked()) {
+            notes.add("Rows without published_at wait for the polling relay. Run again when the hand-over is done.");
         }
-        if (!rows.takenOff().isEmpty()) {
-            notes.add(
-                    "Not compared: %s, which upkeep has taken off the outbox before a slot had confirmed all its events."
-                            .formatted(String.join(", ", rows.takenOff())));
+        if (tally.count(Kind.NOT_RETAINED) > 0) {
+            notes.add("Rows that are not in Kafka, or seem late there, may have been delivered and dropped since: %s."
+                    .formatted(retention.reason()));
         }
         if (rows.rows() == 0) {
             notes.add("No row was compared: table %s has none that was asked for.".formatted(options.table()));

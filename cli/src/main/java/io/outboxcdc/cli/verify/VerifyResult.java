@@ -12,7 +12,8 @@ import java.util.Set;
  *
  * @param slots what the slots had confirmed
  * @param order what the order was judged by
- * @param complete whether all rows that were asked for were compared, as far as is known, and all topics read to their ends
+ * @param complete whether all rows that were asked for were compared, as far as is known, all topics read to their ends, and an order that was
+ *     asked for could be judged
  * @param notes what a person should know beside the numbers
  */
 public record VerifyResult(
@@ -79,7 +80,7 @@ public record VerifyResult(
             doubts.add("rows are older than what the topics hold");
         }
         if (!complete) {
-            doubts.add("not all could be read, as the notes say");
+            doubts.add("not all could be judged, as the notes say");
         }
         return doubts;
     }

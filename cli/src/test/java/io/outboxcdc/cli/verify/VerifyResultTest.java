@@ -50,7 +50,7 @@ class VerifyResultTest {
         assertThat(report(result(Map.of(Kind.NOT_RETAINED, 1L))))
                 .contains("but rows are older than what the topics hold.");
         assertThat(report(result(1, false, Map.of(Kind.ON_THE_WAY, 1L))))
-                .contains("but rows may still be on the way, and not all could be read");
+                .contains("but rows may still be on the way, and not all could be judged");
     }
 
     private static String report(VerifyResult result) {

@@ -26,7 +26,7 @@ public record Finding(Kind kind, UUID id, @Nullable Position at, long times) {
         DEAD_LETTERED(true),
         /** Not seen yet, and may still come. */
         ON_THE_WAY(false),
-        /** Not seen, and so old that the topics may have dropped it. */
+        /** Not seen, or seen late, and so old that the topics may have dropped it, or its first record. */
         NOT_RETAINED(false),
         /** Seen, and no row has its id: most often one that was cleaned up. */
         UNKNOWN(false);

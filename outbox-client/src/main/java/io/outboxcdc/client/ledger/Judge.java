@@ -53,7 +53,8 @@ final class Judge {
             return;
         }
         for (Position position : seen.firstInEachLane()) {
-            arrivals.accept(new Arrival(event.aggregate(), position, sequence, event.id(), event.asked()));
+            arrivals.accept(
+                    new Arrival(event.aggregate(), position, sequence, event.id(), event.retained(), event.asked()));
         }
     }
 
@@ -85,7 +86,7 @@ final class Judge {
                 spreadAggregates++;
             }
             if (isBelow(arrival, arrival.asked() ? highest : highestAsked)) {
-                report(Kind.OUT_OF_ORDER, arrival.id(), arrival.position(), 1);
+                report(arrival.retained() ? Kind.OUT_OF_ORDER : Kind.NOT_RETAINED, arrival.id(), arrival.position(), 1);
             }
             if (!isBelow(arrival, highest)) {
                 highest = arrival.sequence();

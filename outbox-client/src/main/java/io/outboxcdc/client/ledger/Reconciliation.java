@@ -59,10 +59,11 @@ public final class Reconciliation implements AutoCloseable {
      * Notes a row that was not asked for, such as one outside a span of time. It is not counted, and may be missing or
      * repeated; it is out of order only behind a row that was asked for, as those are behind it.
      *
+     * @param retained as of {@link #committed}
      * @param sequence as of {@link #committed}
      */
-    public void neighbour(UUID id, Aggregate aggregate, @Nullable Sequence sequence) {
-        rows.add(new CommittedEvent(id, AggregateKey.of(aggregate), 0, true, sequence, false));
+    public void neighbour(UUID id, Aggregate aggregate, boolean retained, @Nullable Sequence sequence) {
+        rows.add(new CommittedEvent(id, AggregateKey.of(aggregate), 0, retained, sequence, false));
     }
 
     /** Notes a record, in any order. */

@@ -77,13 +77,17 @@ final class RecordForms {
             writePosition(arrival.position(), to);
             writeSequence(arrival.sequence(), to);
             writeId(arrival.id(), to);
-            to.put((byte) (arrival.asked() ? 1 : 0));
+            to.put((byte) ((arrival.retained() ? 1 : 0) | (arrival.asked() ? 2 : 0)));
         }
 
         @Override
         public Arrival read(ByteBuffer from) {
-            return new Arrival(
-                    readAggregate(from), readPosition(from), readSequence(from), readId(from), from.get() != 0);
+            AggregateKey aggregate = readAggregate(from);
+            Position position = readPosition(from);
+            Sequence sequence = readSequence(from);
+            UUID id = readId(from);
+            byte flags = from.get();
+            return new Arrival(aggregate, position, sequence, id, (flags & 1) != 0, (flags & 2) != 0);
         }
     };
 

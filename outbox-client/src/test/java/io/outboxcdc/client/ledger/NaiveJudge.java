@@ -85,7 +85,8 @@ final class NaiveJudge {
                             .filter(Objects::nonNull)
                             .anyMatch(sequence -> sequence.compareTo(row.sequence()) > 0);
             if (overtaken) {
-                found.computeIfAbsent(Kind.OUT_OF_ORDER, kind -> new LinkedHashMap<>())
+                found.computeIfAbsent(
+                                row.retained() ? Kind.OUT_OF_ORDER : Kind.NOT_RETAINED, kind -> new LinkedHashMap<>())
                         .merge(late.id(), 1L, Long::sum);
             }
         }

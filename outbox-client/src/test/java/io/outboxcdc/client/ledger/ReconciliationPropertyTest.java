@@ -191,7 +191,7 @@ class ReconciliationPropertyTest {
         if (row.asked()) {
             reconciliation.committed(row.id(), row.aggregate(), row.createdAt(), row.retained(), row.sequence());
         } else {
-            reconciliation.neighbour(row.id(), row.aggregate(), row.sequence());
+            reconciliation.neighbour(row.id(), row.aggregate(), row.retained(), row.sequence());
         }
     }
 
