@@ -143,9 +143,8 @@ final class VerifyArguments {
         }
         Duration span = value("--look-back", lookBack, TimeText::duration);
         Instant begin = from.orElseThrow(() -> usage("--look-back counts from --since, which is not given."));
-        return Optional.of(span)
-                .filter(back -> back.compareTo(Duration.between(Instant.EPOCH, begin)) < 0)
-                .map(begin::minus);
+        // So far back is everything, and may be beyond what the server takes for a time.
+        return Optional.of(begin.minus(span)).filter(Instant.EPOCH::isBefore);
     }
 
     private Path folder() {

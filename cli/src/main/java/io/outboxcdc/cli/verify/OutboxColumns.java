@@ -16,10 +16,11 @@ import java.util.stream.Stream;
  *
  * @param table the table's name, quoted where that is needed
  * @param types the columns and their types
+ * @param marked whether it has the relay's marks: rows without one are the relay's, also when a hand-over has given new ones to the connector
  * @param relayed whether the polling relay publishes what is written now: see {@code sql/65_polling.sql}
  * @param validatesInput whether the server can tell JSON from other text without an error, as from PostgreSQL 16 on
  */
-record OutboxColumns(String table, Map<String, String> types, boolean relayed, boolean validatesInput) {
+record OutboxColumns(String table, Map<String, String> types, boolean marked, boolean relayed, boolean validatesInput) {
 
     /** The order in which the relay publishes the events of an aggregate. */
     static final OrderSource RELAYS_ORDER = new OrderSource.Column("seq");
@@ -47,23 +48,16 @@ record OutboxColumns(String table, Map<String, String> types, boolean relayed, b
                     relayed |= rows.getString(2).equals(PUBLISHED_AT) && !rows.getBoolean(4);
                 }
             }
+            boolean marked = types.keySet().containsAll(List.of(PUBLISHED_AT, "seq", "attempts"));
             OutboxColumns columns = new OutboxColumns(
                     name,
                     types,
-                    relayed && hasMarks(types),
+                    marked,
+                    relayed && marked,
                     connection.getMetaData().getDatabaseMajorVersion() >= 16);
             columns.check(table);
             return columns;
         }
-    }
-
-    /** Rows without a mark are the relay's, also when a hand-over has given new ones to the connector. */
-    boolean hasMarks() {
-        return hasMarks(types);
-    }
-
-    private static boolean hasMarks(Map<String, String> types) {
-        return types.keySet().containsAll(List.of(PUBLISHED_AT, "seq", "attempts"));
     }
 
     boolean hasTime() {
@@ -90,7 +84,7 @@ record OutboxColumns(String table, Map<String, String> types, boolean relayed, b
         } else if (order instanceof OrderSource.Member member) {
             columns.add(quoted(member.column()));
         }
-        if (hasMarks()) {
+        if (marked) {
             columns.add(PUBLISHED_AT);
         }
         return "GRANT SELECT (%s) ON %s TO %s".formatted(String.join(", ", columns), table, role);
@@ -106,7 +100,7 @@ record OutboxColumns(String table, Map<String, String> types, boolean relayed, b
                 ? "CASE WHEN isfinite(created_at) THEN"
                         + " (extract(epoch FROM least(created_at, '9999-12-31')) * 1000000)::bigint END"
                 : "NULL::bigint";
-        if (hasMarks()) {
+        if (marked) {
             micros = "CASE WHEN published_at IS NULL THEN %d ELSE %s END".formatted(UNPUBLISHED, micros);
         }
         return "SELECT id::text, %s::text, %s::text, %s, %s, %s FROM %s WHERE %s"

@@ -107,7 +107,7 @@ final class OutboxDatabase implements AutoCloseable {
                     : Optional.empty();
             connection.commit();
             connection.setAutoCommit(true);
-            return new RowsRead(rows, position, order, readAt, List.copyOf(absentTypes), published, columns.hasMarks());
+            return new RowsRead(rows, position, order, readAt, List.copyOf(absentTypes), published, columns.marked());
         } catch (SQLException e) {
             throw new CannotVerifyException(
                     "The rows of %s cannot be read: %s".formatted(options.table(), e.getMessage()), e);

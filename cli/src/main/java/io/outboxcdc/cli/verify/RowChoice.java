@@ -31,10 +31,7 @@ record RowChoice(String asked, String read, List<Object> values) {
                     "Table %s has no column created_at, so --since and --until cannot be applied."
                             .formatted(columns.table()));
         }
-        // The relay's mark overwrites the time of a row's commit, and comes after it.
-        Optional<String> committed = columns.relayed()
-                ? Optional.of("coalesce(published_at, 'infinity')")
-                : Optional.of("pg_xact_commit_timestamp(xmin)").filter(time -> sinceCommit);
+        Optional<String> committed = commitTime(columns, sinceCommit);
         List<Object> values = new ArrayList<>();
         List<String> asked = new ArrayList<>(List.of("true"));
         options.since().ifPresent(since -> asked.add(since(since, committed, values)));
@@ -49,6 +46,14 @@ record RowChoice(String asked, String read, List<Object> values) {
             values.add(options.aggregateTypes().toArray(String[]::new));
         }
         return new RowChoice(String.join(" AND ", asked), String.join(" AND ", read), List.copyOf(values));
+    }
+
+    private static Optional<String> commitTime(OutboxColumns columns, boolean sinceCommit) {
+        if (columns.relayed()) {
+            // The relay's mark overwrites the time of a row's commit, and comes after it.
+            return Optional.of("coalesce(published_at, 'infinity')");
+        }
+        return sinceCommit ? Optional.of("pg_xact_commit_timestamp(xmin)") : Optional.empty();
     }
 
     private static String since(Instant time, Optional<String> committed, List<Object> values) {

@@ -90,16 +90,7 @@ public final class Verification {
             tally = judge(ledger, settlement, topics);
         }
         List<String> notes = notes(tally, topics, slots, rows, retention.doubted());
-        options.readSince()
-                .ifPresent(since -> notes.add(
-                        "Because of --look-back, a repeat or a wrong order may be missed that takes a row or a record from"
-                                + " before %s to see.".formatted(since)));
         notes.addAll(unread.notes());
-        // A misspelt pointer places no row, and would be clean for ever.
-        boolean blind = options.orderBy().isPresent()
-                && !(rows.order() instanceof OrderSource.None)
-                && tally.withoutSequence() > 0
-                && tally.withoutSequence() == tally.committed() - tally.sentAgain();
         return new VerifyResult(
                 tally,
                 topics.records(),
@@ -107,8 +98,17 @@ public final class Verification {
                 topics.names(),
                 slots,
                 rows.order(),
-                unread.isNothing() && !blind,
+                unread.isNothing() && !placesNoRow(tally),
                 notes);
+    }
+
+    /** A misspelt pointer in {@code --order-by} would be clean for ever. */
+    private boolean placesNoRow(Tally tally) {
+        return options.orderBy()
+                        .filter(order -> !(order instanceof OrderSource.None))
+                        .isPresent()
+                && tally.withoutSequence() > 0
+                && tally.withoutSequence() == tally.committed() - tally.sentAgain();
     }
 
     private Tally judge(Reconciliation ledger, Settlement settlement, Topics topics) {
@@ -200,6 +200,10 @@ public final class Verification {
         if (topics.withoutId() > 0) {
             notes.add("%d records have no header 'id' with a UUID and were left out.".formatted(topics.withoutId()));
         }
+        options.readSince()
+                .ifPresent(since -> notes.add(
+                        "Because of --look-back, a repeat or a wrong order may be missed that takes a row or a record from"
+                                + " before %s to see.".formatted(since)));
         return notes;
     }
 

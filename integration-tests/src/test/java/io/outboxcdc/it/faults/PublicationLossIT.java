@@ -1,6 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.client.ledger.Verdict;
+import io.outboxcdc.it.VerifyRun;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.PublicationGuard;
 import io.outboxcdc.it.sql.ScriptFolder;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -107,7 +109,12 @@ class PublicationLossIT {
             FaultStack.write(server.address(), trial, TRANSACTIONS);
 
             Outcome outcome = trial.finish();
-            assertThat(stack.verify(folder).count("lost")).isZero();
+            VerifyRun verified = stack.verify(folder);
+            assertThat(verified.count("rows")).isEqualTo(outcome.verdict().committed());
+            // An undecided result has no lost event either.
+            assertThat(List.of("lost", "on_the_way", "not_retained"))
+                    .allSatisfy(
+                            kind -> assertThat(verified.count(kind)).as(kind).isZero());
             return outcome;
         }
     }

@@ -67,34 +67,19 @@ final class Judge {
 
     /** Judges the arrivals that were handed back, now in {@link Arrival#ORDER}. */
     void order(Iterator<Arrival> sorted) {
-        Arrival previous = null;
-        Sequence highest = null;
-        Sequence highestAsked = null;
-        boolean asked = false;
-        boolean spread = false;
+        AggregateOrder order = null;
         while (sorted.hasNext()) {
             Arrival arrival = sorted.next();
-            boolean sameAggregate = previous != null && previous.aggregate().equals(arrival.aggregate());
-            if (!sameAggregate || lane(previous) != lane(arrival)) {
-                highest = null;
-                highestAsked = null;
+            if (order == null || !order.concerns(arrival)) {
+                order = new AggregateOrder(arrival);
             }
-            boolean counted = sameAggregate && asked && spread;
-            asked = arrival.asked() || (sameAggregate && asked);
-            spread = sameAggregate && (spread || lane(previous) != lane(arrival));
-            if (asked && spread && !counted) {
-                spreadAggregates++;
-            }
-            if (isBelow(arrival, arrival.asked() ? highest : highestAsked)) {
+            boolean wasSpread = order.isSpread();
+            if (order.takeAndSayIfLate(arrival)) {
                 report(arrival.retained() ? Kind.OUT_OF_ORDER : Kind.NOT_RETAINED, arrival.id(), arrival.position(), 1);
             }
-            if (!isBelow(arrival, highest)) {
-                highest = arrival.sequence();
+            if (order.isSpread() && !wasSpread) {
+                spreadAggregates++;
             }
-            if (arrival.asked() && !isBelow(arrival, highestAsked)) {
-                highestAsked = arrival.sequence();
-            }
-            previous = arrival;
         }
     }
 
@@ -123,13 +108,5 @@ final class Judge {
     private void report(Kind kind, UUID id, @Nullable Position at, long times) {
         found.merge(kind, times, Long::sum);
         findings.accept(new Finding(kind, id, at, times));
-    }
-
-    private static boolean isBelow(Arrival arrival, @Nullable Sequence highest) {
-        return highest != null && arrival.sequence().compareTo(highest) < 0;
-    }
-
-    private static int lane(@Nullable Arrival arrival) {
-        return arrival == null ? -1 : arrival.position().lane();
     }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** The rules once more, as a person would write them down: every event against every other. */
 final class NaiveJudge {
@@ -58,18 +59,7 @@ final class NaiveJudge {
     }
 
     private static void order(List<Row> rows, List<Sighting> records, Map<Kind, Map<UUID, Long>> found) {
-        List<Sighting> firsts = new ArrayList<>();
-        records.stream()
-                .sorted(Comparator.comparing(Sighting::position))
-                .filter(record -> firsts.stream()
-                        .noneMatch(first -> first.id().equals(record.id())
-                                && first.position().lane() == record.position().lane()))
-                .filter(record -> count(records, record.id(), true) == 0)
-                .filter(record -> rows.stream()
-                                .filter(row -> row.id().equals(record.id()))
-                                .count()
-                        == 1)
-                .forEach(firsts::add);
+        List<Sighting> firsts = firsts(rows, records);
         for (Sighting late : firsts) {
             Row row = rowOf(rows, late);
             boolean overtaken = row.sequence() != null
@@ -90,6 +80,39 @@ final class NaiveJudge {
                         .merge(late.id(), 1L, Long::sum);
             }
         }
+    }
+
+    /** How many aggregates have events with a place in several lanes, one of which was asked for. */
+    static long spreadAggregates(List<Row> rows, List<Sighting> records) {
+        return firsts(rows, records).stream()
+                .filter(record -> rowOf(rows, record).sequence() != null)
+                .collect(Collectors.groupingBy(record -> rowOf(rows, record).aggregate()))
+                .values()
+                .stream()
+                .filter(own ->
+                        own.stream().anyMatch(record -> rowOf(rows, record).asked()))
+                .filter(own -> own.stream()
+                                .map(record -> record.position().lane())
+                                .distinct()
+                                .count()
+                        > 1)
+                .count();
+    }
+
+    private static List<Sighting> firsts(List<Row> rows, List<Sighting> records) {
+        List<Sighting> firsts = new ArrayList<>();
+        records.stream()
+                .sorted(Comparator.comparing(Sighting::position))
+                .filter(record -> firsts.stream()
+                        .noneMatch(first -> first.id().equals(record.id())
+                                && first.position().lane() == record.position().lane()))
+                .filter(record -> count(records, record.id(), true) == 0)
+                .filter(record -> rows.stream()
+                                .filter(row -> row.id().equals(record.id()))
+                                .count()
+                        == 1)
+                .forEach(firsts::add);
+        return firsts;
     }
 
     private static Row rowOf(List<Row> rows, Sighting record) {

@@ -58,6 +58,7 @@ class ReconciliationPropertyTest {
                 sums.put(kind, ids.values().stream().mapToLong(Long::longValue).sum()));
         assertThat(tally.found()).isEqualTo(sums);
         assertThat(tally.committed()).isEqualTo(rows.stream().filter(Row::asked).count());
+        assertThat(tally.spreadAggregates()).isEqualTo(NaiveJudge.spreadAggregates(rows, records));
     }
 
     @Property
