@@ -1,5 +1,6 @@
 package io.outboxcdc.cli;
 
+import io.outboxcdc.service.DriverLog;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -38,6 +39,7 @@ public final class Outboxctl {
      * wrong.
      */
     public static void main(String[] arguments) {
+        DriverLog.withholdUrls();
         Interruption interruption = Interruption.install();
         System.exit(commandLine(interruption).execute(arguments));
     }

@@ -35,6 +35,7 @@ public final class Program {
      */
     @SuppressWarnings("SystemOut") // before there is a log
     public static void run(String jar, String[] arguments, Start start) throws InterruptedException {
+        DriverLog.withholdUrls();
         if (arguments.length != 1) {
             System.err.println("usage: java -jar " + jar + " CONFIGURATION-FILE");
             System.exit(USAGE);
