@@ -22,6 +22,9 @@ import java.util.function.Function;
 /** What {@code verify} is to compare. */
 final class VerifyArguments {
 
+    private static final Duration LONGEST_GRACE = Duration.ofDays(1);
+    private static final Instant LAST_TIME = Instant.parse("9999-12-31T00:00:00Z");
+
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
@@ -117,6 +120,9 @@ final class VerifyArguments {
         if (from.filter(now::isBefore).isPresent()) {
             throw usage("--since is " + from.get() + ", which is still to come.");
         }
+        if (to.filter(LAST_TIME::isBefore).isPresent()) {
+            throw usage("--until is " + to.get() + ", beyond the year 9999. Leave it out for all rows.");
+        }
         if (from.isPresent() && to.isPresent() && !from.get().isBefore(to.get())) {
             throw usage("--since is " + from.get() + " and --until is " + to.get() + "; give a span of time.");
         }
@@ -133,7 +139,7 @@ final class VerifyArguments {
                 client,
                 topics,
                 readUncommitted,
-                value("--grace", grace, TimeText::duration),
+                grace(),
                 folder());
     }
 
@@ -145,6 +151,14 @@ final class VerifyArguments {
         Instant begin = from.orElseThrow(() -> usage("--look-back counts from --since, which is not given."));
         // So far back is everything, and may be beyond what the server takes for a time.
         return Optional.of(begin.minus(span)).filter(Instant.EPOCH::isBefore);
+    }
+
+    private Duration grace() {
+        Duration span = value("--grace", grace, TimeText::duration);
+        if (span.compareTo(LONGEST_GRACE) > 0) {
+            throw usage("--grace is " + grace + "; give a day at most.");
+        }
+        return span;
     }
 
     private Path folder() {

@@ -73,8 +73,8 @@ final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        VerifyOptions options = arguments.options(kafka.client(), topics.topics());
         clearAPlaceForTheJson();
+        VerifyOptions options = arguments.options(kafka.client(), topics.topics());
         PrintWriter out = command.commandLine().getOut();
         VerifyProgress progress = new VerifyProgress(command.commandLine().getErr());
         Report report = new Report();
@@ -119,6 +119,11 @@ final class VerifyCommand implements Callable<Integer> {
     private void write(JsonReport report, VerifyOptions options, VerifyResult result) {
         if (json == null || json.equals(STANDARD_OUTPUT)) {
             report.write(command.commandLine().getOut(), options, result, atLeastOnce);
+            // It keeps its errors to itself, also from a writer around it.
+            if (System.out.checkError()) {
+                throw new CommandFailure(
+                        "--json: the standard output cannot be written. Name a file, or see to what reads it.");
+            }
             return;
         }
         try (Writer file = Files.newBufferedWriter(Path.of(json))) {

@@ -1,11 +1,15 @@
 package io.outboxcdc.cli;
 
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,5 +32,27 @@ class VerifyCommandTest {
 
         assertThat(exitCode).isNotZero();
         assertThat(told.toString()).contains("--jdbc-url").doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--kafka-config", "--temp-folder", "--since"})
+    void aRunWithAnOptionThatCannotBeUsedLeavesNoEarlierVerdict(String option, @TempDir Path folder)
+            throws IOException {
+        Path json = Files.writeString(folder.resolve("verify.json"), "{\"verdict\": \"clean\"}");
+        CommandLine command = Outboxctl.commandLine(new Interruption()).setErr(new PrintWriter(new StringWriter()));
+
+        int exitCode = command.execute(
+                "verify",
+                "--jdbc-url",
+                "jdbc:postgresql://db/shop",
+                "--bootstrap-servers",
+                "127.0.0.1:1",
+                "--json",
+                json.toString(),
+                option,
+                folder.resolve("missing").toString());
+
+        assertThat(exitCode).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(json).isEmptyFile();
     }
 }

@@ -12,6 +12,10 @@ import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -272,6 +276,46 @@ class VerifyIT extends VerifiedPipeline {
         assertThat(report).isEmptyFile();
     }
 
+    /** What would break: the script goes on, and the report is nowhere. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aReportThatTheStandardOutputDoesNotTakeIsAFailure() throws Exception {
+        insertAndAwait(OutboxRow.of("unheard"));
+
+        Outboxctl run = Outboxctl.startScript(
+                Path.of("sh"),
+                Map.of("PGPASSWORD", PASSWORD),
+                "-c",
+                "exec \"$0\" \"$@\" >/dev/full",
+                TestHome.path().resolve("outboxctl").toString(),
+                "verify",
+                "--jdbc-url",
+                url(MONITOR),
+                "--bootstrap-servers",
+                pipeline.stack().bootstrapServers(),
+                "--aggregate-type",
+                "unheard",
+                "--json",
+                "-");
+
+        assertThat(run.awaitExit(RUN)).as(run.everything()).isEqualTo(NOT_CHECKED);
+        assertThat(run.errors()).contains("the standard output cannot be written");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"bytea, 'which is bytea'", "text, 'has no JSON in column payload'"})
+    void aPayloadThatTheServerCannotLookIntoIsRefusedWithAdvice(String type, String advice) throws Exception {
+        String table = "deep_" + type;
+        createTable(table, "payload " + type);
+        outbox.execute("INSERT INTO %s VALUES (gen_random_uuid(), 'deep', '1', now(), repeat('[', 100000)::%s)"
+                .formatted(table, type));
+
+        Outboxctl run = start(url(MONITOR), "--table", table, "--order-by", "payload:/version");
+
+        assertThat(run.awaitExit(RUN)).isEqualTo(NOT_CHECKED);
+        assertThat(run.errors()).contains(advice);
+    }
+
     /** What would break: partitions that wait for a slot go unseen, or an error quotes a payload. */
     @Test
     void aHiddenListOfPartitionsAndAPayloadThatIsNoJsonAreNamedWithoutItsText() throws Exception {
@@ -280,6 +324,7 @@ class VerifyIT extends VerifiedPipeline {
                     "CREATE TABLE outbox (id uuid, aggregate_type text, aggregate_id text, payload text) PARTITION BY LIST (aggregate_type)",
                     "CREATE TABLE outbox_rest PARTITION OF outbox DEFAULT",
                     "CREATE TABLE outbox_partition ()",
+                    "CREATE TABLE outbox_slot ()",
                     "INSERT INTO outbox VALUES (gen_random_uuid(), 'order', '1', '{not-to-be-shown')",
                     "CREATE ROLE reader LOGIN",
                     "GRANT SELECT ON outbox TO reader");
@@ -287,7 +332,8 @@ class VerifyIT extends VerifiedPipeline {
 
             Outboxctl hidden = start(url + "reader");
             assertThat(hidden.awaitExit(RUN)).isEqualTo(NOT_CHECKED);
-            assertThat(hidden.errors()).contains("GRANT SELECT ON public.outbox_partition TO reader;");
+            assertThat(hidden.errors())
+                    .contains("GRANT SELECT ON public.outbox_partition, public.outbox_slot TO reader;");
 
             Outboxctl noJson = start(url + "postgres", "--order-by", "payload:/version");
             assertThat(noJson.awaitExit(RUN)).isEqualTo(NOT_CHECKED);

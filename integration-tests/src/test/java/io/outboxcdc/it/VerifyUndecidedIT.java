@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -44,19 +45,102 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         insertAndAwait(OutboxRow.of("sealed"));
         outbox.execute(
                 "INSERT INTO outbox_partition (partition_name, range_from, range_to, sealed_at, sealed_lsn, kept_because)"
-                        + " VALUES ('outbox_unread', now() - interval '2 days', now() - interval '1 day', now(), '"
+                        + " VALUES ('outbox_unread', now() - interval '3 days', now() - interval '2 days', now(), '"
                         + position
                         + "', 'not dropped: " + reason + "')");
         try {
-            VerifyRun all = verify("--aggregate-type", "sealed");
-            assertThat(all.exitCode()).as(all.process().everything()).isEqualTo(UNDECIDED);
-            assertThat(all.process().output()).contains("Not compared: outbox_unread, which upkeep has taken off");
+            assertNotCompared("outbox_unread", verify("--aggregate-type", "sealed"));
 
             VerifyRun later = verify("--aggregate-type", "sealed", "--since", "1h");
             later.assertClean();
         } finally {
             outbox.execute("DELETE FROM outbox_partition WHERE partition_name = 'outbox_unread'");
         }
+    }
+
+    /** What would break: between the beginning of the detaching and the seal, its rows are nowhere and nobody says so. */
+    @Test
+    void aPartitionThatIsOffAndNotSealedYetLeavesTheResultUndecided() throws Exception {
+        insertAndAwait(OutboxRow.of("leaving"));
+        outbox.execute("CREATE TABLE outbox_leaving (LIKE outbox)");
+        outbox.execute(
+                "INSERT INTO outbox_partition (partition_name, range_from, range_to) VALUES ('outbox_leaving', now() - interval '3 days', now() - interval '2 days')");
+        try {
+            assertNotCompared("outbox_leaving", verify("--aggregate-type", "leaving"));
+        } finally {
+            outbox.execute("DELETE FROM outbox_partition WHERE partition_name = 'outbox_leaving'");
+        }
+    }
+
+    /** What would break: a slot that was moved over the partition's events seems to have confirmed them. */
+    @Test
+    void aSealedPartitionOfASlotThatOwesEventsLeavesTheResultUndecided() throws Exception {
+        insertAndAwait(OutboxRow.of("owed"));
+        outbox.execute(
+                "INSERT INTO outbox_partition (partition_name, range_from, range_to, sealed_at, sealed_lsn, kept_because)"
+                        + " VALUES ('outbox_owed', now() - interval '3 days', now() - interval '2 days', now(), '0/2', 'not dropped: it waits for archived_at')");
+        try {
+            verify("--aggregate-type", "owed").assertClean();
+            outbox.execute("UPDATE outbox_slot SET owes_events = true");
+
+            assertNotCompared("outbox_owed", verify("--aggregate-type", "owed"));
+        } finally {
+            outbox.execute("UPDATE outbox_slot SET owes_events = false");
+            outbox.execute("DELETE FROM outbox_partition WHERE partition_name = 'outbox_owed'");
+        }
+    }
+
+    /** What would break: two events have changed places, and are clean by an order that cannot tell them apart. */
+    @ParameterizedTest
+    @CsvSource({
+        "constant, 1, seq, order_tied",
+        "half, NULL, seq, order_not_judged",
+        "rewritten, 2, commit-time, order_tied"
+    })
+    void anOrderThatTellsNoTwoEventsApartIsNotClean(String table, String second, String order, String count)
+            throws Exception {
+        List<String> ids =
+                List.of(UUID.randomUUID().toString(), UUID.randomUUID().toString());
+        createTable(table, "seq bigint");
+        outbox.execute("INSERT INTO %s VALUES ('%s', 'tie', '1', now(), 1)".formatted(table, ids.get(0)));
+        outbox.execute("INSERT INTO %s VALUES ('%s', 'tie', '1', now(), %s)".formatted(table, ids.get(1), second));
+        outbox.execute("ALTER TABLE %s ADD COLUMN rewrites bigint GENERATED ALWAYS AS IDENTITY".formatted(table));
+        send("tie." + table, ids.get(1));
+        send("tie." + table, ids.get(0));
+
+        VerifyRun run = verify("--table", table, "--topics", "tie." + table, "--order-by", order);
+
+        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+        assertThat(run.count(count)).isEqualTo(1);
+    }
+
+    /** What would break: a delivered event is called lost, and sent again, because retention struck during the run. */
+    @Test
+    void aRecordThatIsDroppedDuringTheRunIsNotCalledLost() throws Exception {
+        String id = UUID.randomUUID().toString();
+        createTable("expiring", "seq bigint");
+        outbox.execute(
+                "INSERT INTO expiring VALUES ('%s', 'expiring', '1', now() - interval '8 days', 1)".formatted(id));
+        send("old.expiring", id);
+        Outboxctl run;
+        try (Connection holder = pipeline.stack().postgres().connect();
+                Statement statement = holder.createStatement();
+                Admin admin = Admin.create(
+                        Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()))) {
+            holder.setAutoCommit(false);
+            statement.execute("LOCK TABLE expiring");
+            run = start(url(MONITOR), "--table", "expiring", "--topics", "old.expiring");
+            await().atMost(SOON)
+                    .until(() -> statement
+                            .executeQuery("SELECT FROM pg_locks WHERE relation = 'expiring'::regclass AND NOT granted")
+                            .next());
+            admin.deleteRecords(Map.of(new TopicPartition("old.expiring", 0), RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+        }
+
+        assertThat(run.awaitExit(RUN)).as(run.everything()).isEqualTo(UNDECIDED);
+        assertThat(run.output()).contains("has dropped its oldest records");
     }
 
     /** What would break: events are sent again that are in Kafka, behind somebody else's transaction. */
@@ -202,6 +286,11 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
         assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
         assertThat(run.ids("not_retained")).containsExactly(ids.get(0));
+    }
+
+    private static void assertNotCompared(String partition, VerifyRun run) {
+        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+        assertThat(run.process().output()).contains("Not compared: " + partition + ", which upkeep has taken off");
     }
 
     /** Somebody else's, in the partition of this key. */

@@ -108,6 +108,22 @@ class VerifyWindowIT extends VerifiedPipeline {
         run.assertClean();
     }
 
+    /** What would break: the record of the old row passes for that of the new one, which was never sent. */
+    @Test
+    void aLookBackHidesNoLossOfAnIdThatWasUsedBefore() throws Exception {
+        String id = UUID.randomUUID().toString();
+        createTable("reused", "seq bigint");
+        outbox.execute(
+                "INSERT INTO reused VALUES ('%1$s', 'reused', '1', now() - interval '3 days', 1), ('%1$s', 'reused', '1', now(), 2)"
+                        .formatted(id));
+        send("reused.topic", id, Instant.now().minus(Duration.ofDays(3)));
+
+        VerifyRun run = verify("--table", "reused", "--topics", "reused.topic", "--since", "1h", "--look-back", "1h");
+
+        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
+        assertThat(run.ids("lost")).containsExactly(id);
+    }
+
     /** What would break: one old row that is no JSON keeps every window from being checked. */
     @Test
     void aPayloadThatIsNoJsonHasNoPlaceInTheOrderAndStopsNothing() throws Exception {

@@ -136,6 +136,7 @@ public final class JsonReport implements FindingSink, AutoCloseable {
         }
         json.writeNumberField("sent_again", result.tally().sentAgain());
         json.writeNumberField("order_not_judged", result.tally().withoutSequence());
+        json.writeNumberField("order_tied", result.tally().tied());
         json.writeNumberField("aggregates_in_several_partitions", result.tally().spreadAggregates());
         json.writeNumberField("records_without_id", result.recordsWithoutId());
         json.writeEndObject();

@@ -178,6 +178,11 @@ record OutboxColumns(String table, Map<String, String> types, boolean marked, bo
             throw new CannotVerifyException("--order-by names column %s, which table %s has not; it has %s."
                     .formatted(column, table, String.join(", ", types.keySet())));
         }
+        if (order instanceof OrderSource.Member && "bytea".equals(types.get(column))) {
+            throw new CannotVerifyException(
+                    "--order-by points into column %s of table %s, which is bytea. Name a column of JSON or text, a counter, or commit-time."
+                            .formatted(column, table));
+        }
     }
 
     private static String quoted(String identifier) {

@@ -46,7 +46,9 @@ final class OutboxDatabase implements AutoCloseable {
     private static final String SCHEME = "jdbc:postgresql:";
     private static final int FETCH_ROWS = 5_000;
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
-    private static final Set<String> NO_JSON = Set.of("22P02", "22P05");
+
+    /** Not its syntax, a character that jsonb cannot hold, or nested deeper than the server's stack. */
+    private static final Set<String> NO_JSON = Set.of("22P02", "22P05", "54001");
 
     private final Connection connection;
 
@@ -242,7 +244,9 @@ final class OutboxDatabase implements AutoCloseable {
                         role,
                         columns.table(),
                         columns.grant(role, order, sinceCommit),
-                        partitionsHidden ? " GRANT SELECT ON public.outbox_partition TO " + role + ";" : ""));
+                        partitionsHidden
+                                ? " GRANT SELECT ON public.outbox_partition, public.outbox_slot TO " + role + ";"
+                                : ""));
     }
 
     private String text(String query) throws SQLException {

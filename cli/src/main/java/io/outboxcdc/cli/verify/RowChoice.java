@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 record RowChoice(String asked, String read, List<Object> values) {
 
-    private static final Duration LONGEST_TRANSACTION = Duration.ofDays(1);
+    static final Duration LONGEST_TRANSACTION = Duration.ofDays(1);
 
     /**
      * What these options choose.

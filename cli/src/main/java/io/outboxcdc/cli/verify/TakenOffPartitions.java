@@ -20,17 +20,26 @@ final class TakenOffPartitions {
     }
 
     private static final String LISTING = """
-            SELECT CASE WHEN has_table_privilege(to_regclass('public.outbox_partition'), 'SELECT') THEN 'READABLE'
+            SELECT CASE WHEN has_table_privilege(to_regclass('public.outbox_partition'), 'SELECT')
+                    AND has_table_privilege(to_regclass('public.outbox_slot'), 'SELECT') THEN 'READABLE'
                 WHEN relkind = 'p' AND to_regclass('public.outbox_partition') IS NOT NULL THEN 'FORBIDDEN' ELSE 'NONE' END
             FROM pg_class WHERE oid = to_regclass(?) AND oid = to_regclass('public.outbox')""";
 
-    /** Upkeep notes only its first reason to keep one, so the slots are asked too. */
+    /**
+     * Rows leave the outbox when the detaching begins, which is before the seal. Of a sealed one upkeep notes only its
+     * first reason to keep it, so the slots are asked too.
+     */
     private static final String WAITING = """
             SELECT partition_name FROM public.outbox_partition
-            WHERE sealed_at IS NOT NULL AND dropped_at IS NULL AND range_to > ? AND range_from < ?
-                AND (kept_because LIKE 'not dropped: slot%' OR EXISTS (
-                    SELECT FROM unnest(?::text[]) AS wanted LEFT JOIN pg_replication_slots ON slot_name::text = wanted
-                    WHERE coalesce(confirmed_flush_lsn < sealed_lsn, true)))
+            CROSS JOIN LATERAL to_regclass(format('public.%I', partition_name)) AS relation
+            WHERE dropped_at IS NULL AND range_to > ? AND range_from < ? AND CASE
+                WHEN sealed_at IS NULL THEN relation IS NOT NULL
+                    AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = relation AND NOT inhdetachpending)
+                ELSE kept_because LIKE 'not dropped: slot%' OR EXISTS (
+                    SELECT FROM unnest(?::text[]) AS wanted
+                    LEFT JOIN pg_replication_slots slot ON slot.slot_name::text = wanted
+                    LEFT JOIN public.outbox_slot registered ON registered.slot_name::text = wanted
+                    WHERE owes_events OR coalesce(confirmed_flush_lsn < sealed_lsn, true)) END
             ORDER BY range_to""";
 
     private TakenOffPartitions() {}
@@ -40,7 +49,7 @@ final class TakenOffPartitions {
         return listing(connection, table) == Listing.FORBIDDEN;
     }
 
-    /** Those within the time that is asked for. */
+    /** Those that may have rows of the time that is asked for. */
     static List<String> read(Connection connection, VerifyOptions options) {
         try {
             return listing(connection, options.table()) == Listing.READABLE ? waiting(connection, options) : List.of();
@@ -62,7 +71,10 @@ final class TakenOffPartitions {
         try (PreparedStatement query = connection.prepareStatement(WAITING)) {
             query.setObject(
                     1,
-                    options.since().map(time -> time.atOffset(ZoneOffset.UTC)).orElse(OffsetDateTime.MIN));
+                    options.since()
+                            .map(time ->
+                                    time.minus(RowChoice.LONGEST_TRANSACTION).atOffset(ZoneOffset.UTC))
+                            .orElse(OffsetDateTime.MIN));
             query.setObject(
                     2,
                     options.until().map(time -> time.atOffset(ZoneOffset.UTC)).orElse(OffsetDateTime.MAX));

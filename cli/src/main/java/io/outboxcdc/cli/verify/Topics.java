@@ -173,8 +173,6 @@ final class Topics implements AutoCloseable {
         });
         try {
             consumer.assign(open);
-            // A partition that an earlier reading has paused at its end stays so when it is assigned again.
-            consumer.resume(open);
             open.forEach(partition -> consumer.seek(partition, starts.getOrDefault(partition, 0L)));
             long moved = System.nanoTime();
             while (!open.isEmpty()) {

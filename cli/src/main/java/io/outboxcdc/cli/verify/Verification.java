@@ -41,16 +41,39 @@ public final class Verification {
      * @throws CannotVerifyException when a side cannot be read
      */
     public VerifyResult run() throws InterruptedException {
+        Pass first = pass();
+        if (!first.mayBeMistaken()) {
+            return first.result();
+        }
+        progress.say("comparing once more, with all rows and records");
+        return new Verification(options.readingAll(), progress, sink).pass().result();
+    }
+
+    /**
+     * One reading of both sides.
+     *
+     * @param mayBeMistaken whether an event seems missing or late while records went unread: older ones, since a record's
+     *     time may be any, or those that a topic has dropped meanwhile
+     */
+    private record Pass(VerifyResult result, boolean mayBeMistaken) {}
+
+    private Pass pass() throws InterruptedException {
         try (OutboxDatabase database = OutboxDatabase.connect(options);
                 Topics topics = Topics.connect(options.client(), options.topics(), options.readUncommitted());
                 Reconciliation ledger = new Reconciliation(options.tempFolder(), Reconciliation.EVENTS_IN_MEMORY)) {
             Map<TopicPartition, Long> endsBefore = topics.ends();
+            Map<TopicPartition, Long> beginningsBefore = topics.beginnings();
             TopicRetention retention = TopicRetention.read(topics, options, Instant.now());
             RowsRead rows = database.readInto(ledger, retention, options, progress);
             SlotState slots = SlotState.await(database.connection(), options.slots(), rows, options.grace(), progress);
             Set<TopicPartition> unreadable = topics.awaitTransactions(options.grace(), progress);
             Unread unread = new Unread(TakenOffPartitions.read(database.connection(), options), unreadable);
-            return compare(topics, ledger, endsBefore, rows, slots, retention, unread);
+            VerifyResult result = compare(topics, ledger, endsBefore, rows, slots, retention, unread);
+            return new Pass(
+                    result,
+                    missesOrIsLate(result.tally())
+                            && (options.readSince().isPresent()
+                                    || !topics.beginnings().entrySet().containsAll(beginningsBefore.entrySet())));
         } catch (UncheckedIOException e) {
             throw new CannotVerifyException(e.getMessage() + " Name another folder with --temp-folder.", e);
         }
@@ -83,12 +106,6 @@ public final class Verification {
                 options.readSince().map(since -> topics.from(since, ends)).orElse(beginnings);
         topics.read(starts, ends, endsBefore, ledger::seen, progress);
         Tally tally = judge(ledger, settlement, topics);
-        if (options.readSince().isPresent()
-                && tally.count(Kind.LOST) + tally.count(Kind.NOT_RETAINED) + tally.count(Kind.OUT_OF_ORDER) > 0) {
-            // A record's time may be any, and one that seems late may repeat one that was not read.
-            topics.read(beginnings, starts, endsBefore, ledger::seen, progress);
-            tally = judge(ledger, settlement, topics);
-        }
         List<String> notes = notes(tally, topics, slots, rows, retention.doubted());
         notes.addAll(unread.notes());
         return new VerifyResult(
@@ -98,17 +115,21 @@ public final class Verification {
                 topics.names(),
                 slots,
                 rows.order(),
-                unread.isNothing() && !placesNoRow(tally),
+                unread.isNothing() && !ordersNothing(tally),
                 notes);
     }
 
-    /** A misspelt pointer in {@code --order-by} would be clean for ever. */
-    private boolean placesNoRow(Tally tally) {
+    private static boolean missesOrIsLate(Tally tally) {
+        return tally.count(Kind.LOST) + tally.count(Kind.NOT_RETAINED) + tally.count(Kind.OUT_OF_ORDER) > 0;
+    }
+
+    /** A misspelt pointer in {@code --order-by}, or one to what never changes, would be clean for ever. */
+    private boolean ordersNothing(Tally tally) {
         return options.orderBy()
                         .filter(order -> !(order instanceof OrderSource.None))
                         .isPresent()
-                && tally.withoutSequence() > 0
-                && tally.withoutSequence() == tally.committed() - tally.sentAgain();
+                && tally.withoutSequence() + tally.tied() > 0
+                && tally.ordered() == 0;
     }
 
     private Tally judge(Reconciliation ledger, Settlement settlement, Topics topics) {
@@ -187,6 +208,16 @@ public final class Verification {
         } else if (!(rows.order() instanceof OrderSource.None) && tally.withoutSequence() > 0) {
             notes.add("The order of %d events was not judged: %s does not tell their place."
                     .formatted(tally.withoutSequence(), rows.order().text()));
+        }
+        if (tally.tied() > 0) {
+            notes.add(
+                    "%d events have the same place by %s as an earlier one of their aggregate, and were not judged against it.%s"
+                            .formatted(
+                                    tally.tied(),
+                                    rows.order().text(),
+                                    rows.order() instanceof OrderSource.CommitTime
+                                            ? " So it is with the rows of one INSERT, and with all that were there when ALTER TABLE rewrote the table."
+                                            : ""));
         }
         if (tally.sentAgain() > 0) {
             notes.add(

@@ -49,6 +49,25 @@ public record VerifyOptions(
         aggregateTypes = List.copyOf(aggregateTypes);
     }
 
+    /** The same, without a bound on what is read. */
+    VerifyOptions readingAll() {
+        return new VerifyOptions(
+                jdbcUrl,
+                password,
+                table,
+                slots,
+                since,
+                until,
+                Optional.empty(),
+                aggregateTypes,
+                orderBy,
+                client,
+                topics,
+                readUncommitted,
+                grace,
+                tempFolder);
+    }
+
     /** Whether every row of the table is compared. */
     boolean wholeTable() {
         return since.isEmpty() && until.isEmpty() && aggregateTypes.isEmpty();

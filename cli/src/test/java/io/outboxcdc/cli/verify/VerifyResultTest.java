@@ -65,7 +65,7 @@ class VerifyResultTest {
 
     private static VerifyResult result(long rows, boolean complete, Map<Kind, Long> found) {
         return new VerifyResult(
-                new Tally(rows, found, 0, 0, 0),
+                new Tally(rows, found, 0, 0, 0, 0, 0),
                 1,
                 0,
                 Set.of(),

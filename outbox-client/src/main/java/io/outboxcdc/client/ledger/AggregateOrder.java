@@ -5,6 +5,14 @@ import org.jspecify.annotations.Nullable;
 /** The arrivals of one aggregate so far, taken in {@link Arrival#ORDER}. Not thread-safe. */
 final class AggregateOrder {
 
+    /** Where an arrival stands against the highest sequence before it in its lane. */
+    enum Standing {
+        FIRST,
+        IN_ORDER,
+        TIED,
+        LATE
+    }
+
     private final AggregateKey aggregate;
     private int lane;
     private boolean severalLanes;
@@ -22,8 +30,8 @@ final class AggregateOrder {
         return aggregate.equals(arrival.aggregate());
     }
 
-    /** Takes the next one, and says whether it comes behind a later event of its lane; between two neighbours that is nobody's matter. */
-    boolean takeAndSayIfLate(Arrival arrival) {
+    /** Takes the next one. How two neighbours stand to each other is nobody's matter. */
+    Standing take(Arrival arrival) {
         if (arrival.position().lane() != lane) {
             lane = arrival.position().lane();
             severalLanes = true;
@@ -37,7 +45,13 @@ final class AggregateOrder {
             anyAsked = true;
             highestAsked = higher(highestAsked, sequence);
         }
-        return ahead != null && sequence.compareTo(ahead) < 0;
+        if (ahead == null) {
+            return Standing.FIRST;
+        }
+        if (sequence.equals(ahead)) {
+            return Standing.TIED;
+        }
+        return sequence.compareTo(ahead) < 0 ? Standing.LATE : Standing.IN_ORDER;
     }
 
     /** Whether it has events in several lanes, and one that was asked for. */

@@ -1,5 +1,6 @@
 package io.outboxcdc.client.ledger;
 
+import io.outboxcdc.client.ledger.AggregateOrder.Standing;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,8 @@ final class Judge {
     private long committed;
     private long sentAgain;
     private long withoutSequence;
+    private long tied;
+    private long ordered;
     private long spreadAggregates;
 
     Judge(Settlement settlement, Consumer<Finding> findings, Consumer<Arrival> arrivals) {
@@ -74,7 +77,10 @@ final class Judge {
                 order = new AggregateOrder(arrival);
             }
             boolean wasSpread = order.isSpread();
-            if (order.takeAndSayIfLate(arrival)) {
+            Standing standing = order.take(arrival);
+            tied += standing == Standing.TIED ? 1 : 0;
+            ordered += standing == Standing.IN_ORDER || standing == Standing.LATE ? 1 : 0;
+            if (standing == Standing.LATE) {
                 report(arrival.retained() ? Kind.OUT_OF_ORDER : Kind.NOT_RETAINED, arrival.id(), arrival.position(), 1);
             }
             if (order.isSpread() && !wasSpread) {
@@ -84,7 +90,7 @@ final class Judge {
     }
 
     Tally tally() {
-        return new Tally(committed, found, sentAgain, withoutSequence, spreadAggregates);
+        return new Tally(committed, found, sentAgain, withoutSequence, tied, ordered, spreadAggregates);
     }
 
     private void count(CommittedEvent event, long rows, Sightings seen) {
