@@ -147,6 +147,19 @@ class RouterOnAWorkerIT {
         }
     }
 
+    /** What would break: a test that watches a task start or stop fails when it meets a bean that is half made. */
+    @Test
+    void aMetricThatIsNotThereIsAbsentWithOrWithoutItsBean() throws Exception {
+        try (WorkerMetrics metrics = WorkerMetrics.of(pipeline.stack().connectProcess())) {
+            assertThat(metrics.ofTransform(OutboxPipeline.CONNECTOR, "", "published-total"))
+                    .isPresent();
+            assertThat(metrics.ofTransform(OutboxPipeline.CONNECTOR, "", "not-added-yet"))
+                    .isEmpty();
+            assertThat(metrics.ofTransform("not-started-yet", "", "published-total"))
+                    .isEmpty();
+        }
+    }
+
     private static long metric(WorkerMetrics metrics, String tags, String attribute) throws Exception {
         return (Long) metrics.ofTransform(OutboxPipeline.CONNECTOR, tags, attribute)
                 .orElseThrow(() -> new AssertionError("no MBean for " + attribute + tags));

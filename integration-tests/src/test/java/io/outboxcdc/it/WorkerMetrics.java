@@ -6,6 +6,7 @@ import io.outboxcdc.stack.StackProcess;
 
 import java.io.IOException;
 import java.util.Optional;
+import javax.management.AttributeNotFoundException;
 import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
 import javax.management.MBeanServerConnection;
@@ -37,13 +38,16 @@ final class WorkerMetrics implements AutoCloseable {
         }
     }
 
-    /** An attribute of the transform's MBean; empty when there is no such bean. {@code tags} begins with a comma. */
+    /**
+     * An attribute of the transform's MBean; empty when there is none. While a task starts or stops, the bean may be there
+     * without it: Kafka adds and removes attributes one by one. {@code tags} begins with a comma.
+     */
     Optional<Object> ofTransform(String connectorName, String tags, String attribute) throws JMException, IOException {
         ObjectName bean = new ObjectName(
                 "kafka.connect:type=plugins,connector=" + connectorName + ",task=0,transformation=outbox" + tags);
         try {
             return Optional.of(beans.getAttribute(bean, attribute));
-        } catch (InstanceNotFoundException e) {
+        } catch (InstanceNotFoundException | AttributeNotFoundException e) {
             return Optional.empty();
         }
     }
