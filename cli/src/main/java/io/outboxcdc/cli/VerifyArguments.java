@@ -98,7 +98,7 @@ final class VerifyArguments {
             paramLabel = "DURATION",
             defaultValue = "30s",
             description = "How long to wait for the slot to confirm the rows that were read (default:"
-                    + " ${DEFAULT-VALUE}). Rows that are not in Kafka count as lost only when it has.")
+                    + " ${DEFAULT-VALUE}, a day at most). Rows that are not in Kafka count as lost only when it has.")
     private String grace = "";
 
     @Option(

@@ -40,8 +40,8 @@ import java.util.concurrent.Callable;
             "2:the arguments were wrong",
             "3:not clean: at least one event is lost, duplicated, out of order or dead-lettered",
             "4:undecided: no fault found, and some rows are still on the way, or older than what the topics hold, or in a"
-                    + " partition that upkeep has taken off; or a topic has an open transaction; or there is no row to compare, or none whose"
-                    + " order --order-by tells"
+                    + " partition that upkeep has taken off; or a topic has an open transaction; or there is no row to compare, or none of"
+                    + " an --aggregate-type; or --order-by tells no two events of an aggregate apart"
         })
 final class VerifyCommand implements Callable<Integer> {
 

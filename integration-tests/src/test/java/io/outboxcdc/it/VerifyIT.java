@@ -47,17 +47,8 @@ class VerifyIT extends VerifiedPipeline {
     void aSoundPipelineIsCleanByCommitTimeAndByTheWritersCounter() throws Exception {
         writeOrders(500);
 
-        VerifyRun byTime = verify(
-                "--aggregate-type",
-                "order",
-                "--aggregate-type",
-                "customer",
-                "--aggregate-type",
-                "custommer",
-                "--since",
-                "1h");
+        VerifyRun byTime = verify("--aggregate-type", "order", "--aggregate-type", "customer", "--since", "1h");
         byTime.assertClean();
-        assertThat(byTime.process().output()).contains("Nothing was compared of custommer");
         assertThat(byTime.json().path("order_by").asText()).isEqualTo("commit-time");
         assertThat(byTime.count("order_not_judged")).isZero();
         assertThat(byTime.count("rows")).isEqualTo(500);

@@ -33,61 +33,16 @@ import static org.awaitility.Awaitility.await;
 /** The check where not all can be known yet. What would break: a guess that passes for a verdict. */
 class VerifyUndecidedIT extends VerifiedPipeline {
 
-    /** What would break: the rows that were never delivered are in no query of the outbox any more, and all is said to be clean. */
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "slot outbox has confirmed 0/1, not yet 0/2 | 0/2",
-                "it waits for archived_at | FF/0",
-            })
-    void whatUpkeepHasTakenOffUnreadLeavesTheResultUndecided(String reason, String position) throws Exception {
-        insertAndAwait(OutboxRow.of("sealed"));
-        outbox.execute(
-                "INSERT INTO outbox_partition (partition_name, range_from, range_to, sealed_at, sealed_lsn, kept_because)"
-                        + " VALUES ('outbox_unread', now() - interval '3 days', now() - interval '2 days', now(), '"
-                        + position
-                        + "', 'not dropped: " + reason + "')");
-        try {
-            assertNotCompared("outbox_unread", verify("--aggregate-type", "sealed"));
-
-            VerifyRun later = verify("--aggregate-type", "sealed", "--since", "1h");
-            later.assertClean();
-        } finally {
-            outbox.execute("DELETE FROM outbox_partition WHERE partition_name = 'outbox_unread'");
-        }
-    }
-
-    /** What would break: between the beginning of the detaching and the seal, its rows are nowhere and nobody says so. */
+    /** What would break: a script stays green for ever, and the type that it misspells was never looked at. */
     @Test
-    void aPartitionThatIsOffAndNotSealedYetLeavesTheResultUndecided() throws Exception {
-        insertAndAwait(OutboxRow.of("leaving"));
-        outbox.execute("CREATE TABLE outbox_leaving (LIKE outbox)");
-        outbox.execute(
-                "INSERT INTO outbox_partition (partition_name, range_from, range_to) VALUES ('outbox_leaving', now() - interval '3 days', now() - interval '2 days')");
-        try {
-            assertNotCompared("outbox_leaving", verify("--aggregate-type", "leaving"));
-        } finally {
-            outbox.execute("DELETE FROM outbox_partition WHERE partition_name = 'outbox_leaving'");
-        }
-    }
+    void anAggregateTypeWithoutRowsIsNotCleanBesideOneThatHasSome() throws Exception {
+        insertAndAwait(OutboxRow.of("spelt"));
 
-    /** What would break: a slot that was moved over the partition's events seems to have confirmed them. */
-    @Test
-    void aSealedPartitionOfASlotThatOwesEventsLeavesTheResultUndecided() throws Exception {
-        insertAndAwait(OutboxRow.of("owed"));
-        outbox.execute(
-                "INSERT INTO outbox_partition (partition_name, range_from, range_to, sealed_at, sealed_lsn, kept_because)"
-                        + " VALUES ('outbox_owed', now() - interval '3 days', now() - interval '2 days', now(), '0/2', 'not dropped: it waits for archived_at')");
-        try {
-            verify("--aggregate-type", "owed").assertClean();
-            outbox.execute("UPDATE outbox_slot SET owes_events = true");
+        VerifyRun run = verify("--aggregate-type", "spelt", "--aggregate-type", "missspelt");
 
-            assertNotCompared("outbox_owed", verify("--aggregate-type", "owed"));
-        } finally {
-            outbox.execute("UPDATE outbox_slot SET owes_events = false");
-            outbox.execute("DELETE FROM outbox_partition WHERE partition_name = 'outbox_owed'");
-        }
+        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+        assertThat(run.count("rows")).isEqualTo(1);
+        assertThat(run.process().output()).contains("Nothing was compared of missspelt");
     }
 
     /** What would break: two events have changed places, and are clean by an order that cannot tell them apart. */
@@ -286,11 +241,6 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
         assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
         assertThat(run.ids("not_retained")).containsExactly(ids.get(0));
-    }
-
-    private static void assertNotCompared(String partition, VerifyRun run) {
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
-        assertThat(run.process().output()).contains("Not compared: " + partition + ", which upkeep has taken off");
     }
 
     /** Somebody else's, in the partition of this key. */

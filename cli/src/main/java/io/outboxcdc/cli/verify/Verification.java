@@ -115,7 +115,7 @@ public final class Verification {
                 topics.names(),
                 slots,
                 rows.order(),
-                unread.isNothing() && !ordersNothing(tally),
+                unread.isNothing() && rows.absentTypes().isEmpty() && !ordersNothing(tally),
                 notes);
     }
 

@@ -12,8 +12,8 @@ import java.util.Set;
  *
  * @param slots what the slots had confirmed
  * @param order what the order was judged by
- * @param complete whether all rows that were asked for were compared, as far as is known, all topics read to their ends, and an order that was
- *     asked for could be judged
+ * @param complete whether all rows and aggregate types that were asked for were compared, as far as is known, all topics read to their
+ *     ends, and an order that was asked for could be judged
  * @param notes what a person should know beside the numbers
  */
 public record VerifyResult(

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The rules once more, as a person would write them down: every event against every other. */
 final class NaiveJudge {
@@ -62,24 +63,37 @@ final class NaiveJudge {
         List<Sighting> firsts = firsts(rows, records);
         for (Sighting late : firsts) {
             Row row = rowOf(rows, late);
-            boolean overtaken = row.sequence() != null
-                    && firsts.stream()
-                            .filter(other ->
-                                    other.position().lane() == late.position().lane()
-                                            && other.position().offset()
-                                                    < late.position().offset())
-                            .map(other -> rowOf(rows, other))
-                            .filter(other -> other.aggregate().equals(row.aggregate()))
-                            .filter(other -> other.asked() || row.asked())
-                            .map(Row::sequence)
-                            .filter(Objects::nonNull)
-                            .anyMatch(sequence -> sequence.compareTo(row.sequence()) > 0);
-            if (overtaken) {
+            if (ahead(rows, firsts, late).anyMatch(sequence -> sequence.compareTo(row.sequence()) > 0)) {
                 found.computeIfAbsent(
                                 row.retained() ? Kind.OUT_OF_ORDER : Kind.NOT_RETAINED, kind -> new LinkedHashMap<>())
                         .merge(late.id(), 1L, Long::sum);
             }
         }
+    }
+
+    /** How many events have the same place as the highest before them, and how many another one. */
+    static Map<Boolean, Long> byWhetherTied(List<Row> rows, List<Sighting> records) {
+        List<Sighting> firsts = firsts(rows, records);
+        return firsts.stream()
+                .flatMap(record -> ahead(rows, firsts, record)
+                        .max(Comparator.naturalOrder())
+                        .map(highest -> highest.equals(rowOf(rows, record).sequence()))
+                        .stream())
+                .collect(Collectors.partitioningBy(tied -> tied, Collectors.counting()));
+    }
+
+    /** The places of the events that this one is judged against; none if it has no place itself. */
+    private static Stream<Sequence> ahead(List<Row> rows, List<Sighting> firsts, Sighting record) {
+        Row row = rowOf(rows, record);
+        return firsts.stream()
+                .filter(other -> row.sequence() != null)
+                .filter(other -> other.position().lane() == record.position().lane()
+                        && other.position().offset() < record.position().offset())
+                .map(other -> rowOf(rows, other))
+                .filter(other -> other.aggregate().equals(row.aggregate()))
+                .filter(other -> other.asked() || row.asked())
+                .map(Row::sequence)
+                .filter(Objects::nonNull);
     }
 
     /** How many aggregates have events with a place in several lanes, one of which was asked for. */

@@ -59,6 +59,8 @@ class ReconciliationPropertyTest {
         assertThat(tally.found()).isEqualTo(sums);
         assertThat(tally.committed()).isEqualTo(rows.stream().filter(Row::asked).count());
         assertThat(tally.spreadAggregates()).isEqualTo(NaiveJudge.spreadAggregates(rows, records));
+        assertThat(Map.of(true, tally.tied(), false, tally.ordered()))
+                .isEqualTo(NaiveJudge.byWhetherTied(rows, records));
     }
 
     @Property
