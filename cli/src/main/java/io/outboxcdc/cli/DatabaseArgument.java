@@ -16,6 +16,7 @@ final class DatabaseArgument {
 
     @Option(
             names = "--jdbc-url",
+            converter = JdbcUrlText.class,
             paramLabel = "URL",
             required = true,
             description = {

@@ -55,6 +55,7 @@ final class DeployCommand implements Callable<Integer> {
 
     @Option(
             names = "--jdbc-url",
+            converter = JdbcUrlText.class,
             paramLabel = "URL",
             description = {
                 "The database, to look at slot, publication and stored offset: jdbc:postgresql://host:port/db?user=...",

@@ -1,6 +1,7 @@
 package io.outboxcdc.cli;
 
 import io.outboxcdc.service.DriverLog;
+import io.outboxcdc.service.PostgresUrl;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -55,10 +56,22 @@ public final class Outboxctl {
     private static int explain(ParameterException wrong, String[] arguments) {
         CommandLine command = wrong.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println(command.getCommandName() + ": " + wrong.getMessage());
+        err.println(command.getCommandName() + ": " + withoutPasswords(String.valueOf(wrong.getMessage()), arguments));
         UnmatchedArgumentException.printSuggestions(wrong, err);
         err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
         err.flush();
         return command.getCommandSpec().exitCodeOnInvalidInput();
+    }
+
+    /** picocli quotes an argument that it has no place for, which may be a URL behind a misspelt option. */
+    private static String withoutPasswords(String message, String[] arguments) {
+        String told = message;
+        for (String argument : arguments) {
+            int address = argument.indexOf("://");
+            if (address >= 0 && (argument.contains("@") || PostgresUrl.hasPassword(argument))) {
+                told = told.replace(argument.substring(address), "://...");
+            }
+        }
+        return told;
     }
 }

@@ -23,6 +23,7 @@ final class StackArguments {
 
     @Option(
             names = "--jdbc-url",
+            converter = JdbcUrlText.class,
             paramLabel = "URL",
             description = {
                 "Use this database instead of an embedded PostgreSQL: jdbc:postgresql://host:port/db?user=...",

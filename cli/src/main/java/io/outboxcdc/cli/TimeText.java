@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 final class TimeText {
 
     private static final Pattern AMOUNT = Pattern.compile("(\\d{1,9})([smhd])");
+    private static final int LAST_YEAR = 9999;
 
     private TimeText() {}
 
@@ -36,14 +37,18 @@ final class TimeText {
     /**
      * Reads an ISO 8601 time with its offset, or a duration, which means that long before {@code now}.
      *
-     * @throws IllegalArgumentException when it is neither
+     * @throws IllegalArgumentException when it is neither, or its year is not from 1 to 9999
      */
     static Instant instant(String text, Instant now) {
         if (AMOUNT.matcher(text).matches()) {
             return now.minus(duration(text));
         }
         try {
-            return OffsetDateTime.parse(text).toInstant();
+            OffsetDateTime time = OffsetDateTime.parse(text);
+            if (time.getYear() < 1 || time.getYear() > LAST_YEAR) {
+                throw new IllegalArgumentException("'" + text + "' is not within the years 1 to " + LAST_YEAR + ".");
+            }
+            return time.toInstant();
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
                     "'" + text

@@ -23,13 +23,13 @@ import java.util.function.Function;
 final class VerifyArguments {
 
     private static final Duration LONGEST_GRACE = Duration.ofDays(1);
-    private static final Instant LAST_TIME = Instant.parse("9999-12-31T00:00:00Z");
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
     @Option(
             names = "--jdbc-url",
+            converter = JdbcUrlText.class,
             required = true,
             paramLabel = "URL",
             description = {
@@ -67,9 +67,8 @@ final class VerifyArguments {
     @Option(
             names = "--look-back",
             paramLabel = "DURATION",
-            description =
-                    "Read no more than this before --since, of rows and of records (default: all). Quicker, and blind"
-                            + " to a repeat or a wrong order that takes an older one to see.")
+            description = "Read no records older than this before --since (default: all). Quicker, and blind"
+                    + " to a repeat or a wrong order that takes an older one to see.")
     private @Nullable String lookBack;
 
     @Option(
@@ -119,9 +118,6 @@ final class VerifyArguments {
         Optional<Instant> to = Optional.ofNullable(until).map(text -> time("--until", text, now));
         if (from.filter(now::isBefore).isPresent()) {
             throw usage("--since is " + from.get() + ", which is still to come.");
-        }
-        if (to.filter(LAST_TIME::isBefore).isPresent()) {
-            throw usage("--until is " + to.get() + ", beyond the year 9999. Leave it out for all rows.");
         }
         if (from.isPresent() && to.isPresent() && !from.get().isBefore(to.get())) {
             throw usage("--since is " + from.get() + " and --until is " + to.get() + "; give a span of time.");

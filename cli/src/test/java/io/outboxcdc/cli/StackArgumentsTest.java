@@ -63,9 +63,13 @@ class StackArgumentsTest {
                 verify("--look-back counts from --since", "--look-back", "1h"),
                 verify("--look-back: 'far' is no duration", "--since", "1h", "--look-back", "far"),
                 verify("--grace: '5' is no duration", "--grace", "5"),
+                verify("--since: '-999999999-01-01T00:00:00Z' is not within", "--since=-999999999-01-01T00:00:00Z"),
+                verify(
+                        "--until: '-999999999-01-01T00:00:00+18:00' is not within",
+                        "--until=-999999999-01-01T00:00:00+18:00"),
                 verify("--grace is 999999999d; give a day at most", "--grace", "999999999d"),
                 verify(
-                        "--until is +999999999-01-01T00:00:00Z, beyond the year 9999",
+                        "--until: '+999999999-01-01T00:00:00Z' is not within the years 1 to 9999",
                         "--until",
                         "+999999999-01-01T00:00:00Z"),
                 verify("--order-by: 'payload:v' is no source", "--order-by", "payload:v"),

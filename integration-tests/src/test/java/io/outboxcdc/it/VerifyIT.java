@@ -236,6 +236,16 @@ class VerifyIT extends VerifiedPipeline {
         assertThat(noKafka.everything()).doesNotContain(PASSWORD);
     }
 
+    @Test
+    void settingsThatOnlyKafkasAdminClientRefusesAreNamedInOneLine() throws Exception {
+        Path client = Files.writeString(folder.resolve("client.properties"), "bootstrap.controllers=127.0.0.1:1\n");
+
+        Outboxctl run = start(url(MONITOR), "--kafka-config", client.toString());
+
+        assertThat(run.awaitExit(RUN)).isEqualTo(NOT_CHECKED);
+        assertThat(run.errorLines()).singleElement().asString().contains("bootstrap.controllers");
+    }
+
     /** What would break: events that wait for the slot of their own database are called lost. */
     @Test
     void aSlotOfAnotherDatabaseIsRefused() throws Exception {

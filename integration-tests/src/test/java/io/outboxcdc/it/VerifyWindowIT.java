@@ -1,6 +1,8 @@
 package io.outboxcdc.it;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -109,19 +111,25 @@ class VerifyWindowIT extends VerifiedPipeline {
     }
 
     /** What would break: the record of the old row passes for that of the new one, which was never sent. */
-    @Test
-    void aLookBackHidesNoLossOfAnIdThatWasUsedBefore() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"reused, P3D", "reused_sent_late, PT0S"})
+    void aLookBackHidesNoLossOfAnIdThatWasUsedBeforeAndMakesNoRepeatOfIt(String table, Duration ageOfOldRecord)
+            throws Exception {
         String id = UUID.randomUUID().toString();
-        createTable("reused", "seq bigint");
+        createTable(table, "seq bigint");
         outbox.execute(
-                "INSERT INTO reused VALUES ('%1$s', 'reused', '1', now() - interval '3 days', 1), ('%1$s', 'reused', '1', now(), 2)"
-                        .formatted(id));
-        send("reused.topic", id, Instant.now().minus(Duration.ofDays(3)));
+                "INSERT INTO %1$s VALUES ('%2$s', 'reused', '1', now() - interval '3 days', 1), ('%2$s', 'reused', '1', now(), 2)"
+                        .formatted(table, id));
+        String[] window = {"--table", table, "--topics", table, "--since", "1h", "--look-back", "1h"};
+        send(table, id, Instant.now().minus(ageOfOldRecord));
 
-        VerifyRun run = verify("--table", "reused", "--topics", "reused.topic", "--since", "1h", "--look-back", "1h");
+        VerifyRun run = verify(window);
 
         assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
         assertThat(run.ids("lost")).containsExactly(id);
+
+        send(table, id);
+        verify(window).assertClean();
     }
 
     /** What would break: one old row that is no JSON keeps every window from being checked. */

@@ -187,7 +187,7 @@ final class OutboxDatabase implements AutoCloseable {
                 // The server's message quotes the payload.
                 throw new CannotVerifyException(
                         ("A row of %s has no JSON in column %s, which --order-by names. Name another"
-                                        + " source of the order, or leave the row out by --aggregate-type or --look-back.")
+                                        + " source of the order, or leave the row out by --aggregate-type.")
                                 .formatted(columns.table(), member.column()));
             }
             throw e;

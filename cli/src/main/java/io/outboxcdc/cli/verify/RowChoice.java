@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /**
  * Which rows are read, and which of these were asked for. The others are their neighbours in time: an event may be
- * overtaken by one on the other side of a window's edge.
+ * overtaken by one on the other side of a window's edge. No time bounds what is read, since the record of an
+ * unread row would pass for that of a newer one with its id.
  *
  * @param asked an SQL condition
  * @param read another, which holds wherever the first does for a row of the wanted types
@@ -39,13 +40,12 @@ record RowChoice(String asked, String read, List<Object> values) {
             asked.add("created_at < ?");
             values.add(until.atOffset(ZoneOffset.UTC));
         });
-        List<String> read = new ArrayList<>(List.of("true"));
-        options.readSince().ifPresent(since -> read.add(since(since, committed, values)));
+        String read = "true";
         if (!options.aggregateTypes().isEmpty()) {
-            read.add(columns.typeColumn() + "::text = ANY (?)");
+            read = columns.typeColumn() + "::text = ANY (?)";
             values.add(options.aggregateTypes().toArray(String[]::new));
         }
-        return new RowChoice(String.join(" AND ", asked), String.join(" AND ", read), List.copyOf(values));
+        return new RowChoice(String.join(" AND ", asked), read, List.copyOf(values));
     }
 
     private static Optional<String> commitTime(OutboxColumns columns, boolean sinceCommit) {

@@ -91,7 +91,7 @@ final class Topics implements AutoCloseable {
 
     /** For what a consumer cannot ask. */
     Admin admin() {
-        return Admin.create(GroupReader.settings(client));
+        return ask(() -> Admin.create(GroupReader.settings(client)));
     }
 
     /**

@@ -45,7 +45,7 @@ public final class Verification {
         if (!first.mayBeMistaken()) {
             return first.result();
         }
-        progress.say("comparing once more, with all rows and records");
+        progress.say("comparing once more, with all records");
         return new Verification(options.readingAll(), progress, sink).pass().result();
     }
 
@@ -233,7 +233,7 @@ public final class Verification {
         }
         options.readSince()
                 .ifPresent(since -> notes.add(
-                        "Because of --look-back, a repeat or a wrong order may be missed that takes a row or a record from"
+                        "Because of --look-back, a repeat or a wrong order may be missed that takes a record from"
                                 + " before %s to see.".formatted(since)));
         return notes;
     }

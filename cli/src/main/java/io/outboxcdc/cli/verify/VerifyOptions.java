@@ -18,7 +18,7 @@ import java.util.Properties;
  * @param slots every slot that reads the table
  * @param since rows created from then on; all without it
  * @param until rows created before then; all without it
- * @param readSince rows and records that are older are not read; all are without it
+ * @param readSince records that are older are not read; all are without it
  * @param aggregateTypes rows of these types; all when empty
  * @param orderBy what says the order; without it the commit time if the server keeps it
  * @param client properties of Kafka clients, the servers among them
