@@ -62,6 +62,20 @@ class PlainRetentionIT extends EachPostgresVersion {
         assertThat(upkeep.round()).singleElement().hasToString("deleted outbox: 950 rows");
     }
 
+    /** What would break: a test's upkeep takes its slot for replaced, because of what the test before it has read. */
+    @Test
+    void anEmptiedDatabaseHandsNoCountOnToItsNextSlot() throws Exception {
+        String count = "SELECT total_txns FROM pg_stat_replication_slots WHERE slot_name = 'outbox'";
+        database.run(Events.INSERT);
+        upkeep.confirmAll();
+        await().atMost(Duration.ofMinutes(1)).until(() -> !database.one(count).equals("0"));
+
+        database.empty();
+        database.run("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+
+        assertThat(database.one(count)).isEqualTo("0");
+    }
+
     @Test
     void theProcedureDoesTheSame() throws Exception {
         database.run(MANY_OLD, "UPDATE outbox_upkeep SET batch_rows = 100");

@@ -182,6 +182,8 @@ final class TestDatabase {
                 .atMost(Duration.ofMinutes(3))
                 .until(() ->
                         query("SELECT FROM pg_replication_slots WHERE active").isEmpty());
+        List<String> slots = query(
+                "SELECT slot_name FROM pg_catalog.pg_replication_slots WHERE database = pg_catalog.current_database()");
         // Some tests leave functions in public that are called like those of PostgreSQL.
         run("DISCARD ALL", "SET search_path = pg_catalog, pg_temp", """
                 DO $$
@@ -211,6 +213,16 @@ final class TestDatabase {
                 END
                 $$
                 """, "RESET search_path");
+        slots.forEach(this::awaitCountForgotten);
+    }
+
+    /** For half a second PostgreSQL 14 tells the count of a dropped slot for a new one of its name, which then seems replaced. */
+    private void awaitCountForgotten(String slot) {
+        Awaitility.await()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(3))
+                .until(() -> query("SELECT 1 FROM pg_stat_get_replication_slot('" + slot + "') WHERE total_txns > 0")
+                        .isEmpty());
     }
 
     /** The roles of the whole server; the databases that use them have to be empty. */
