@@ -65,15 +65,14 @@ class PlainRetentionIT extends EachPostgresVersion {
     /** What would break: a test's upkeep takes its slot for replaced, because of what the test before it has read. */
     @Test
     void anEmptiedDatabaseHandsNoCountOnToItsNextSlot() throws Exception {
-        String count = "SELECT total_txns FROM pg_stat_replication_slots WHERE slot_name = 'outbox'";
         database.run(Events.INSERT);
         upkeep.confirmAll();
-        await().atMost(Duration.ofMinutes(1)).until(() -> !database.one(count).equals("0"));
+        upkeep.awaitCounted();
 
         database.empty();
         database.run("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
 
-        assertThat(database.one(count)).isEqualTo("0");
+        assertThat(upkeep.counted()).isEqualTo("0");
     }
 
     @Test
@@ -134,6 +133,7 @@ class PlainRetentionIT extends EachPostgresVersion {
     void aSlotThatWasReplacedBetweenTwoRoundsKeepsAllRows() throws Exception {
         database.run(Events.INSERT);
         upkeep.confirmAll();
+        upkeep.awaitCounted();
         upkeep.round();
         database.run(
                 OLD,

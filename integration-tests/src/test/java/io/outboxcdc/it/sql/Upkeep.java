@@ -138,6 +138,16 @@ final class Upkeep {
         return confirm(CHANGES);
     }
 
+    /** Until the server tells that the slot has decoded something, which PostgreSQL 14 does half a second late. */
+    void awaitCounted() {
+        Awaitility.await().atMost(TEST).until(() -> !counted().equals("0"));
+    }
+
+    /** How many transactions the slot has decoded, as the server tells it. */
+    String counted() throws SQLException {
+        return database.one("SELECT total_txns FROM pg_stat_replication_slots WHERE slot_name = 'outbox'");
+    }
+
     /** The reader of another slot does. */
     int confirmAll(String slot) throws SQLException {
         return confirm(CHANGES.replaceFirst("outbox", slot));
