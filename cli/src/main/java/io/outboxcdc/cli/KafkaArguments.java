@@ -1,5 +1,6 @@
 package io.outboxcdc.cli;
 
+import io.outboxcdc.service.PostgresUrl;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -53,6 +54,11 @@ final class KafkaArguments {
             }
         }
         if (bootstrapServers != null) {
+            // Kafka's client quotes an address that it cannot use.
+            if (bootstrapServers.contains("@") || PostgresUrl.hasPassword(bootstrapServers)) {
+                throw usage(
+                        "--bootstrap-servers seems to hold a password. Expected HOST:PORT; credentials go into the file of --kafka-config.");
+            }
             client.setProperty(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
         }
         if (!client.containsKey(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)) {

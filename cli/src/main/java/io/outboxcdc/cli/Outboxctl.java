@@ -10,6 +10,10 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Entry point of the command line. */
 @Command(
@@ -32,6 +36,9 @@ import java.io.PrintWriter;
             HelpCommand.class
         })
 public final class Outboxctl {
+
+    /** Where the part of an argument begins that may hold a password. */
+    private static final Pattern ADDRESS = Pattern.compile("(?i)://|password=");
 
     private Outboxctl() {}
 
@@ -56,7 +63,7 @@ public final class Outboxctl {
     private static int explain(ParameterException wrong, String[] arguments) {
         CommandLine command = wrong.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println(command.getCommandName() + ": " + withoutPasswords(String.valueOf(wrong.getMessage()), arguments));
+        err.println(command.getCommandName() + ": " + withoutPasswords(wrong, arguments));
         UnmatchedArgumentException.printSuggestions(wrong, err);
         err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
         err.flush();
@@ -64,12 +71,17 @@ public final class Outboxctl {
     }
 
     /** picocli quotes an argument that it has no place for, which may be a URL behind a misspelt option. */
-    private static String withoutPasswords(String message, String[] arguments) {
-        String told = message;
-        for (String argument : arguments) {
-            int address = argument.indexOf("://");
-            if (address >= 0 && (argument.contains("@") || PostgresUrl.hasPassword(argument))) {
-                told = told.replace(argument.substring(address), "://...");
+    private static String withoutPasswords(ParameterException wrong, String[] arguments) {
+        List<String> quoted = new ArrayList<>(List.of(arguments));
+        if (wrong instanceof UnmatchedArgumentException unmatched) {
+            // Among these are those of an @file.
+            quoted.addAll(unmatched.getUnmatched());
+        }
+        String told = String.valueOf(wrong.getMessage());
+        for (String argument : quoted) {
+            Matcher address = ADDRESS.matcher(argument);
+            if (address.find() && (argument.contains("@") || PostgresUrl.hasPassword(argument))) {
+                told = told.replace(argument.substring(address.start()), address.group() + "...");
             }
         }
         return told;

@@ -1,11 +1,15 @@
 package io.outboxcdc.cli;
 
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -51,6 +55,23 @@ class JdbcUrlTextTest {
         assertThat(refusal("verify", "--jdbc-url", "x", argument))
                 .contains("postgresql://...")
                 .doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "jdbc:postgresql:shop?password=hunter2",
+                "jdbc:postgresql://db/shop?password=hunter2",
+                "postgresql://me:hunter2@db/shop"
+            })
+    void aUrlBehindTheWrongOptionIsNamedWithoutItsPassword(String url, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("arguments"), "--jdbc-ur " + url);
+
+        assertThat(List.of(
+                        refusal("verify", "--jdbc-url", "x", "--jdbc-ur", url),
+                        refusal("verify", "--jdbc-url", "x", "@" + file),
+                        refusal("tail", "--bootstrap-servers", url)))
+                .noneMatch(told -> told.contains("hunter2"));
     }
 
     private static String refusal(String... arguments) {

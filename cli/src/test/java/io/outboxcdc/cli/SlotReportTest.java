@@ -21,7 +21,17 @@ class SlotReportTest {
     private static final Loss TWO = new Loss(2048, Optional.of(new Loss.Count(2, false)), "");
     private static final Situation SITUATION = new Situation(
             new Situation.Server(
-                    "7000", "shop", false, 17, new Lsn(1), 1, true, List.of(), Optional.empty(), Optional.empty()),
+                    "7000",
+                    "shop",
+                    false,
+                    17,
+                    new Lsn(1),
+                    1,
+                    true,
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    false),
             Optional.empty(),
             Optional.empty());
 
@@ -36,17 +46,17 @@ class SlotReportTest {
     void whatIsSentAgainIsNotCalledLost() {
         assertThat(cost(Optional.of(SINCE), TWO.sendingAgainSince(SINCE)))
                 .contains("recreate  sends the events again that were written since " + SINCE
-                        + ", and loses of up to 2 events in 2.0 kB of WAL only those that were written before " + SINCE
-                        + " or are not in the outbox")
+                        + ", and loses only those that were written before " + SINCE
+                        + " or are not in the outbox (of up to 2 events in 2.0 kB of WAL)")
                 .contains("give an earlier time")
                 .doesNotContain("how to send them again");
         assertThat(cost(Optional.of(SINCE), Loss.NONE.sendingAgainSince(SINCE)))
                 .contains("and loses no event")
                 .doesNotContain("earlier time");
-        Loss uncounted = new Loss(0, Optional.empty(), "there is no slot");
+        Loss uncounted = new Loss(2048, Optional.empty(), "there is no slot");
         assertThat(cost(Optional.of(SINCE), uncounted.sendingAgainSince(SINCE)))
                 .contains("and loses only those that were written before " + SINCE
-                        + " or are not in the outbox; how many cannot be counted (there is no slot)");
+                        + " or are not in the outbox (nobody can count them: there is no slot)");
     }
 
     private static String cost(Optional<Instant> sendAgainSince, Loss loss) {

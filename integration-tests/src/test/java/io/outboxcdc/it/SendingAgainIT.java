@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
 
@@ -149,6 +150,28 @@ class SendingAgainIT {
         assertThat(topics.idsOf(EVENTS + "sound")).containsExactly(later, last);
     }
 
+    /** With the key of a partitioned outbox. */
+    @Test
+    void aRecordStandsForOneOfTheRowsThatShareItsId() throws Exception {
+        UUID old = delivered("retried");
+        Instant since = Instant.now();
+        UUID recent = delivered("retried");
+        loseTheSlot();
+        outbox.execute("ALTER TABLE outbox DROP CONSTRAINT outbox_pkey, ADD PRIMARY KEY (id, created_at)");
+        try {
+            outbox.insertAll(Map.of(recent, OutboxRow.of("retried")));
+            outbox.insertAll(Map.of(old, OutboxRow.of("retried")));
+
+            assertThat(sendAgain(since.toString())).contains("Sent 2 events again");
+
+            UUID last = delivered("retried");
+            assertThat(topics.idsOf(EVENTS + "retried")).containsExactly(old, recent, recent, old, last);
+            assertThat(outbox.text("SELECT count(*) FROM outbox")).isEqualTo("5");
+        } finally {
+            outbox.execute("DELETE FROM outbox; ALTER TABLE outbox DROP CONSTRAINT outbox_pkey, ADD PRIMARY KEY (id)");
+        }
+    }
+
     @Test
     void nothingIsDoneWhereTheConnectorWasStartedWhileTheCommandWaited() throws Exception {
         delivered("meanwhile");
@@ -157,7 +180,7 @@ class SendingAgainIT {
         try (Connection open = pipeline.stack().postgres().connect();
                 Statement statement = open.createStatement()) {
             statement.execute("BEGIN; SELECT pg_current_xact_id()");
-            refused = recreate(kafka());
+            refused = recreate(kafka(), "1h");
             refused.awaitLine("Waits for open transactions", SOON);
             pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
             delivered("meanwhile");
@@ -175,7 +198,7 @@ class SendingAgainIT {
         delivered("unasked");
         loseTheSlot();
 
-        Outboxctl refused = recreate("no-port");
+        Outboxctl refused = recreate("no-port", "1h");
 
         assertThat(refused.awaitExit(SOON)).isEqualTo(1);
         assertThat(refused.errors()).contains("is left as it is", "Without --bootstrap-servers");
@@ -213,18 +236,22 @@ class SendingAgainIT {
     }
 
     private static String sendAgain() throws Exception {
-        Outboxctl done = recreate(kafka());
+        return sendAgain("1h");
+    }
+
+    private static String sendAgain(String since) throws Exception {
+        Outboxctl done = recreate(kafka(), since);
         assertThat(done.awaitExit(SOON)).as(done.everything()).isZero();
         pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
         return done.output();
     }
 
-    private static Outboxctl recreate(String kafka) throws Exception {
+    private static Outboxctl recreate(String kafka, String since) throws Exception {
         return Outboxctl.start(
                 "slot",
                 "recreate",
                 "outbox",
-                "--send-again-since=1h",
+                "--send-again-since=" + since,
                 "--accept-loss",
                 "--confirm=outbox",
                 "--server=" + outbox.text("SELECT system_identifier FROM pg_control_system()"),

@@ -200,6 +200,28 @@ class SlotCommandsIT {
         topics.await("outbox.event.again", waiting, SOON);
     }
 
+    /** What would break: "loses no event" of an empty slot, and upkeep removes what the slot before it had not delivered. */
+    @Test
+    void whileEventsAreOwedNoTimeIsSaidToLoseNone() throws Exception {
+        connect().stop(OutboxPipeline.CONNECTOR);
+        await().atMost(SOON).until(outbox::slotIsFree);
+        connect().deleteOffsets(OutboxPipeline.CONNECTOR);
+        UUID owed = outbox.insert(OutboxRow.of("owed"));
+        String server = "--server=" + one("SELECT system_identifier FROM pg_control_system()");
+        Outboxctl made = run("recreate", "outbox", "--accept-loss", server, "--confirm=outbox");
+        assertThat(made.awaitExit(SOON)).as(made.everything()).isZero();
+
+        assertThat(refusal("recreate", "outbox", "--send-again-since=0s", server, "--confirm=outbox"))
+                .contains("owes events", "--accept-loss");
+
+        assertThat(one("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
+        Outboxctl done =
+                run("recreate", "outbox", "--send-again-since=1h", "--accept-loss", server, "--confirm=outbox");
+        assertThat(done.awaitExit(SOON)).as(done.everything()).isZero();
+        connect().resume(OutboxPipeline.CONNECTOR);
+        topics.await("outbox.event.owed", owed, SOON);
+    }
+
     /** What would break: "loses no event", and one is lost that was committed while the command waited for it. */
     @Test
     void whatIsOpenIsWaitedForWithTheFormerSlotInPlaceAndSentAgain() throws Exception {

@@ -132,6 +132,26 @@ class VerifyWindowIT extends VerifiedPipeline {
         verify(window).assertClean();
     }
 
+    /** What would break: the record of another type's row passes for that of a lost one, or for a repeat. */
+    @Test
+    void aChoiceOfTypesHidesNoLossOfAnIdThatAnotherTypeHasTooAndMakesNoRepeatOfIt() throws Exception {
+        String id = UUID.randomUUID().toString();
+        createTable("shared", "seq bigint");
+        outbox.execute("INSERT INTO shared VALUES ('%1$s', 'pay', '1', now(), 1), ('%1$s', 'ship', '1', now(), 1)"
+                .formatted(id));
+        String[] ships = {"--table", "shared", "--topics", "shared.*", "--aggregate-type", "ship"};
+        send("shared.pay", id);
+
+        VerifyRun run = verify(ships);
+
+        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
+        assertThat(run.ids("lost")).containsExactly(id);
+        assertThat(run.count("rows")).isEqualTo(1);
+
+        send("shared.ship", id);
+        verify(ships).assertClean();
+    }
+
     /** What would break: one old row that is no JSON keeps every window from being checked. */
     @Test
     void aPayloadThatIsNoJsonHasNoPlaceInTheOrderAndStopsNothing() throws Exception {

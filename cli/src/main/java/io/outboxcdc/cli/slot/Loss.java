@@ -60,8 +60,7 @@ public record Loss(long bytes, Optional<Count> count, String uncounted, Optional
         if (sentAgainSince.isEmpty()) {
             return count.map(Count::toString).orElse("events that cannot be counted (" + uncounted + ")") + in;
         }
-        String rest = "only those that were written before " + sentAgainSince.get() + " or are not in the outbox";
-        return count.map(found -> "of " + found + in + " " + rest)
-                .orElse(rest + in + "; how many cannot be counted (" + uncounted + ")");
+        return "only those that were written before " + sentAgainSince.get() + " or are not in the outbox ("
+                + count.map(found -> "of " + found + in).orElse("nobody can count them: " + uncounted) + ")";
     }
 }

@@ -48,6 +48,9 @@ public final class LossReading {
     private static final Loss MEANWHILE =
             new Loss(0, Optional.empty(), "what is committed while the slot is made is not in it");
 
+    /** The slot's own WAL says nothing of these, and sending again ends the note that keeps their rows. */
+    private static final Loss OWED = new Loss(0, Optional.empty(), "the slot owes events of an earlier fault");
+
     private final Connection connection;
     private final String name;
 
@@ -59,13 +62,16 @@ public final class LossReading {
 
     /** What is lost by a deed. */
     public Loss of(Situation situation, Deed deed) throws SQLException {
-        Loss undelivered = undelivered(situation, deed);
         if (deed instanceof Deed.Recreate recreate) {
+            Loss undelivered =
+                    situation.slot().isPresent() && situation.server().owesEvents()
+                            ? OWED
+                            : undelivered(situation, deed);
             return recreate.sendAgainSince()
                     .map(undelivered::sendingAgainSince)
                     .orElse(undelivered.isNone() ? MEANWHILE : undelivered);
         }
-        return undelivered;
+        return undelivered(situation, deed);
     }
 
     private Loss undelivered(Situation situation, Deed deed) throws SQLException {

@@ -47,18 +47,6 @@ public final class Redelivery {
     private static final String SINCE = " WHERE (greatest(created_at, " + COMMITTED + ") >= ?"
             + " OR age(event.xmin) >= 0 AND pg_current_xact_id()::text::bigint - age(event.xmin) >= ?)";
 
-    /** Partitions that a query of the outbox leaves out: upkeep has taken them off, or has begun to, and not dropped them yet. */
-    private static final String DETACHED = """
-            SELECT format('public.%I', partition_name) FROM public.outbox_partition
-            WHERE dropped_at IS NULL AND to_regclass(format('public.%I', partition_name)) IS NOT NULL
-                AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhparent = 'public.outbox'::regclass
-                    AND inhrelid = to_regclass(format('public.%I', partition_name)) AND NOT inhdetachpending)
-            ORDER BY range_from DESC
-            """;
-
-    /** What was sent again before can be there twice: where it was, and where it was written to. The newest is read first. */
-    private static final String ONCE = " AND NOT EXISTS (SELECT FROM again WHERE again.id = event.id)";
-
     /**
      * The rules of the outbox may have been made stricter since an event was written. All are tried at once, and one by one only where
      * one is refused.
@@ -69,12 +57,12 @@ public final class Redelivery {
                 event record;
             BEGIN
                 INSERT INTO trial (%1$s) SELECT %1$s FROM again;
-            EXCEPTION WHEN check_violation THEN
+            EXCEPTION WHEN check_violation OR not_null_violation THEN
                 FOR event IN SELECT * FROM again LOOP
                     BEGIN
                         INSERT INTO trial (%1$s) VALUES (%2$s);
-                    EXCEPTION WHEN check_violation THEN
-                        INSERT INTO refused VALUES (event.id::text, SQLERRM);
+                    EXCEPTION WHEN check_violation OR not_null_violation THEN
+                        INSERT INTO refused VALUES (event.id::text, SQLERRM, event.from_relid, event.place);
                     END;
                 END LOOP;
             END
@@ -90,6 +78,21 @@ public final class Redelivery {
                     OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY %s) AS latest FROM again) AS earlier
             WHERE again.ctid = earlier.at AND again.created_at < earlier.latest""".formatted(ORDER);
 
+    /**
+     * A partitioned outbox takes an id twice, as from a writer's retry, but not with one time. Those behind the repeat move with it, and keep
+     * their place.
+     */
+    private static final String KEEP_KEYS_APART = """
+            UPDATE again SET created_at = again.created_at + moved.steps * interval '1 microsecond'
+            FROM (SELECT at, count(*) FILTER (WHERE repeats) OVER (PARTITION BY created_at ORDER BY %1$s) AS steps
+                FROM (SELECT ctid AS at, created_at, %1$s,
+                    row_number() OVER (PARTITION BY id, created_at ORDER BY %1$s) > 1 AS repeats FROM again) AS event) AS moved
+            WHERE again.ctid = moved.at AND moved.steps > 0""".formatted(ORDER);
+
+    /** The row is moved, never copied: a copy could not be told from a writer's retry the next time. */
+    private static final String TAKE_OUT =
+            "DELETE FROM %s AS event USING again WHERE event.id = again.id AND event.tableoid = again.from_relid AND event.ctid = again.place";
+
     /** One statement for each event, so that their numbers tell the order among equal times. */
     private static final String WRITE = """
             DO $$
@@ -102,18 +105,11 @@ public final class Redelivery {
             END
             $$""";
 
-    /** All columns that can be written. What was in a partition that is closed or gone needs one of today. */
     private static final String COLUMNS = """
             SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) AS names,
-                string_agg(CASE attname WHEN 'created_at' THEN 'now()' ELSE quote_ident(attname) END, ', '
-                    ORDER BY attnum) AS of_detached,
-                string_agg(CASE attname WHEN 'created_at' THEN 'CASE WHEN tableoid IN (SELECT conrelid FROM pg_constraint'
-                    ' WHERE conname = ''outbox_sealed'') THEN now() ELSE created_at END' ELSE quote_ident(attname) END, ', '
-                    ORDER BY attnum) AS of_attached,
                 string_agg('event.' || quote_ident(attname), ', ' ORDER BY attnum) AS of_event
-            FROM pg_attribute WHERE attrelid = 'public.outbox'::regclass AND attnum > 0 AND NOT attisdropped
-                AND attidentity = '' AND attgenerated = ''
-            """;
+            FROM (%s) AS writable
+            """.formatted(EventTable.WRITABLE_COLUMNS);
 
     private final Connection connection;
     private final String slot;
@@ -161,7 +157,7 @@ public final class Redelivery {
     public Rehearsal rehearse(Instant since) throws SQLException {
         connection.setAutoCommit(false);
         try {
-            gather(since);
+            gather(EventTable.all(connection), since);
             List<Refusal> refused = new ArrayList<>();
             try (Statement query = connection.createStatement();
                     ResultSet row = query.executeQuery("SELECT id, reason FROM refused ORDER BY id")) {
@@ -228,9 +224,13 @@ public final class Redelivery {
     }
 
     private long write(Instant since) throws SQLException {
-        Columns columns = gather(since);
-        execute(connection, "DELETE FROM public.outbox WHERE id IN (SELECT id FROM again)");
+        List<EventTable> tables = EventTable.all(connection);
+        Columns columns = gather(tables, since);
+        for (EventTable table : tables) {
+            execute(connection, TAKE_OUT.formatted(table.name()));
+        }
         execute(connection, KEEP_TIMES_IN_ORDER);
+        execute(connection, KEEP_KEYS_APART);
         execute(connection, WRITE.formatted(ORDER, columns.names(), columns.ofEvent()));
         return gathered();
     }
@@ -254,47 +254,47 @@ public final class Redelivery {
     private record Columns(String names, String ofEvent) {}
 
     /** Into a table of the transaction, with the refused ones in another. */
-    private Columns gather(Instant since) throws SQLException {
+    private Columns gather(List<EventTable> tables, Instant since) throws SQLException {
         String names;
-        String ofDetached;
-        String ofAttached;
         String ofEvent;
         try (PreparedStatement query = connection.prepareStatement(COLUMNS);
                 ResultSet row = query.executeQuery()) {
             row.next();
             names = row.getString("names");
-            ofDetached = row.getString("of_detached");
-            ofAttached = row.getString("of_attached");
             ofEvent = row.getString("of_event");
         }
         execute(
                 connection,
                 "CREATE TEMPORARY TABLE again ON COMMIT DROP AS SELECT " + names
-                        + ", created_at AS committed, created_at AS written, 0::bigint AS nth, ctid AS place"
+                        + ", created_at AS committed, created_at AS written, 0::bigint AS nth, ctid AS place, tableoid AS from_relid"
                         + " FROM public.outbox WITH NO DATA");
-        copy(ofAttached, "public.outbox", since);
-        for (String table : detached()) {
-            copy(ofDetached, table, since);
+        for (EventTable table : tables) {
+            copy(table, since);
         }
         if (leavesOutArrived) {
-            ArrivedIds.leaveOut(connection);
+            ArrivedIds.leaveOut(connection, tables);
         }
         execute(
                 connection,
                 "CREATE TEMPORARY TABLE trial (LIKE public.outbox INCLUDING CONSTRAINTS INCLUDING DEFAULTS"
                         + " INCLUDING IDENTITY INCLUDING GENERATED) ON COMMIT DROP");
-        execute(connection, "CREATE TEMPORARY TABLE refused (id text, reason text) ON COMMIT DROP");
+        execute(
+                connection,
+                "CREATE TEMPORARY TABLE refused (id text, reason text, from_relid oid, place tid) ON COMMIT DROP");
         execute(connection, TRY.formatted(names, ofEvent));
-        execute(connection, "DELETE FROM again WHERE id::text IN (SELECT id FROM refused)");
+        execute(connection, "DELETE FROM again WHERE (from_relid, place) IN (SELECT from_relid, place FROM refused)");
         return new Columns(names, ofEvent);
     }
 
-    private void copy(String columns, String table, Instant since) throws SQLException {
-        try (PreparedStatement copy = connection.prepareStatement("INSERT INTO again SELECT " + columns + ", "
-                + COMMITTED + ", created_at, cmin::text::bigint, ctid FROM " + table + " AS event" + SINCE + ONCE)) {
+    private void copy(EventTable table, Instant since) throws SQLException {
+        try (PreparedStatement copy = connection.prepareStatement("INSERT INTO again SELECT " + table.values() + ", "
+                + COMMITTED + ", created_at, cmin::text::bigint, ctid, tableoid FROM " + table.name() + " AS event"
+                + SINCE)) {
             copy.setObject(1, at(since));
             copy.setLong(2, oldestOpen);
-            copy.executeUpdate();
+            if (copy.executeLargeUpdate() > 0) {
+                table.checkColumns();
+            }
         }
     }
 
@@ -310,25 +310,6 @@ public final class Redelivery {
             row.setString(2, slot);
             row.executeUpdate();
         }
-    }
-
-    private List<String> detached() throws SQLException {
-        List<String> tables = new ArrayList<>();
-        try (PreparedStatement there =
-                        connection.prepareStatement("SELECT to_regclass('public.outbox_partition') IS NOT NULL");
-                ResultSet row = there.executeQuery()) {
-            row.next();
-            if (!row.getBoolean(1)) {
-                return tables;
-            }
-        }
-        try (PreparedStatement query = connection.prepareStatement(DETACHED);
-                ResultSet row = query.executeQuery()) {
-            while (row.next()) {
-                tables.add(row.getString(1));
-            }
-        }
-        return tables;
     }
 
     private static OffsetDateTime at(Instant time) {

@@ -28,6 +28,7 @@ public record Situation(Server server, Optional<Slot> slot, Optional<Reader> rea
      * @param prepared transactions that were prepared more than a minute ago and have not ended; a new slot waits for them
      * @param publication what {@code outbox_slot} says that the slot reads
      * @param registered where the slot stood when it was put into {@code outbox_slot}
+     * @param owesEvents whether {@code outbox_slot} says that events of an earlier fault have to be sent again
      */
     public record Server(
             String identifier,
@@ -39,7 +40,8 @@ public record Situation(Server server, Optional<Slot> slot, Optional<Reader> rea
             boolean mayRegister,
             List<String> prepared,
             Optional<String> publication,
-            Optional<Lsn> registered) {}
+            Optional<Lsn> registered,
+            boolean owesEvents) {}
 
     /**
      * The slot.

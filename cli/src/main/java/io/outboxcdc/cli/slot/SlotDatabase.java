@@ -47,7 +47,7 @@ public final class SlotDatabase {
                 AND attname = 'unread_lsn' AND has_column_privilege(attrelid, attnum, 'UPDATE'))
             """;
 
-    private record Registration(String publication, Lsn at) {}
+    private record Registration(String publication, Lsn at, boolean owesEvents) {}
 
     private final Connection connection;
     private final String name;
@@ -158,17 +158,20 @@ public final class SlotDatabase {
                     row.getBoolean("may_register"),
                     List.of((String[]) row.getArray("prepared").getArray()),
                     registration.map(Registration::publication),
-                    registration.map(Registration::at));
+                    registration.map(Registration::at),
+                    registration.filter(Registration::owesEvents).isPresent());
         }
     }
 
     private Optional<Registration> registration() throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(
-                "SELECT publication_name, registered_lsn::text FROM public.outbox_slot WHERE slot_name = ?")) {
+                "SELECT publication_name, registered_lsn::text, (to_jsonb(r) ->> 'owes_events')::boolean"
+                        + " FROM public.outbox_slot AS r WHERE slot_name = ?")) {
             query.setString(1, name);
             try (ResultSet row = query.executeQuery()) {
                 return row.next()
-                        ? Optional.of(new Registration(row.getString(1), Lsn.parse(row.getString(2))))
+                        ? Optional.of(
+                                new Registration(row.getString(1), Lsn.parse(row.getString(2)), row.getBoolean(3)))
                         : Optional.empty();
             }
         }

@@ -103,9 +103,17 @@ record OutboxColumns(String table, Map<String, String> types, boolean marked, bo
         if (marked) {
             micros = "CASE WHEN published_at IS NULL THEN %d ELSE %s END".formatted(UNPUBLISHED, micros);
         }
-        return "SELECT id::text, %s::text, %s::text, %s, %s, %s FROM %s WHERE %s"
-                .formatted(
-                        typeColumn(), aggregateColumn(), micros, sequence(order), choice.asked(), table, choice.read());
+        String select = "SELECT id::text, %s::text, %s::text, %s, %s, "
+                .formatted(typeColumn(), aggregateColumn(), micros, sequence(order));
+        String from = " FROM " + table + " WHERE ";
+        // With OR in place of the union the server cannot join, and may read the table once for each row.
+        return select
+                + choice.asked()
+                + from
+                + choice.read()
+                + choice.sharingAnId()
+                        .map(others -> " UNION ALL " + select + "false" + from + others)
+                        .orElse("");
     }
 
     /** Asks for the last row that the relay has not published; 0 when it has published all. */

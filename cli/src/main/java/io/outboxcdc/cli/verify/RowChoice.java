@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,9 +15,10 @@ import java.util.Optional;
  *
  * @param asked an SQL condition
  * @param read another, which holds wherever the first does for a row of the wanted types
- * @param values the parameters of the first, then those of the second
+ * @param sharingAnId a third, for rows of other types that have the id of such a row; empty where all types are read
+ * @param values the parameters of the three, in this order
  */
-record RowChoice(String asked, String read, List<Object> values) {
+record RowChoice(String asked, String read, Optional<String> sharingAnId, List<Object> values) {
 
     static final Duration LONGEST_TRANSACTION = Duration.ofDays(1);
 
@@ -40,12 +42,15 @@ record RowChoice(String asked, String read, List<Object> values) {
             asked.add("created_at < ?");
             values.add(until.atOffset(ZoneOffset.UTC));
         });
-        String read = "true";
-        if (!options.aggregateTypes().isEmpty()) {
-            read = columns.typeColumn() + "::text = ANY (?)";
-            values.add(options.aggregateTypes().toArray(String[]::new));
+        String all = String.join(" AND ", asked);
+        if (options.aggregateTypes().isEmpty()) {
+            return new RowChoice(all, "true", Optional.empty(), List.copyOf(values));
         }
-        return new RowChoice(String.join(" AND ", asked), read, List.copyOf(values));
+        String wanted = columns.typeColumn() + "::text = ANY (?)";
+        String sharingAnId =
+                "(%1$s) IS NOT TRUE AND id IN (SELECT id FROM %2$s WHERE %1$s)".formatted(wanted, columns.table());
+        values.addAll(Collections.nCopies(3, options.aggregateTypes().toArray(String[]::new)));
+        return new RowChoice(all, wanted, Optional.of(sharingAnId), List.copyOf(values));
     }
 
     private static Optional<String> commitTime(OutboxColumns columns, boolean sinceCommit) {

@@ -74,7 +74,10 @@ public record VerifyResult(
             doubts.add("there is no row to compare");
         }
         if (tally.count(Kind.ON_THE_WAY) > 0) {
-            doubts.add("rows may still be on the way");
+            doubts.add(
+                    slots == SlotState.MISSING
+                            ? "the slot is lost or gone, and rows wait that have to be sent again"
+                            : "rows may still be on the way");
         }
         if (tally.count(Kind.NOT_RETAINED) > 0) {
             doubts.add("rows are older than what the topics hold");

@@ -84,7 +84,8 @@ class OffsetReviewTest {
                 true,
                 List.of(),
                 Optional.empty(),
-                Optional.ofNullable(registered).map(Lsn::parse));
+                Optional.ofNullable(registered).map(Lsn::parse),
+                false);
         Optional<Slot> found = Optional.ofNullable(slot)
                 .map(Lsn::parse)
                 .map(confirmed -> new Slot(

@@ -70,7 +70,17 @@ class GuardsTest {
 
     private static Server server(boolean mayRegister, List<String> prepared) {
         return new Server(
-                "7", "shop", false, 18, END, 1, mayRegister, prepared, Optional.of("outbox"), Optional.of(CONFIRMED));
+                "7",
+                "shop",
+                false,
+                18,
+                END,
+                1,
+                mayRegister,
+                prepared,
+                Optional.of("outbox"),
+                Optional.of(CONFIRMED),
+                false);
     }
 
     private static List<String> problems(String database, Lsn offset) {

@@ -53,6 +53,16 @@ class VerifyResultTest {
                 .contains("but rows may still be on the way, and not all could be judged");
     }
 
+    @Test
+    void nobodyIsToldToWaitForASlotThatIsGone() {
+        Tally waiting = new Tally(1, Map.of(Kind.ON_THE_WAY, 1L), 0, 0, 0, 0, 0);
+
+        assertThat(report(new VerifyResult(
+                        waiting, 0, 0, Set.of(), SlotState.MISSING, new OrderSource.None(), true, List.of())))
+                .contains("have to be sent again")
+                .doesNotContain("may still be on the way");
+    }
+
     private static String report(VerifyResult result) {
         StringWriter text = new StringWriter();
         new Report().print(new PrintWriter(text), result, false);

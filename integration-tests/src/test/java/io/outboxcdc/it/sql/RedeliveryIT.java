@@ -1,12 +1,7 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.cli.slot.Deed;
-import io.outboxcdc.cli.slot.Loss;
-import io.outboxcdc.cli.slot.Redelivery;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.SlotDatabase;
-import io.outboxcdc.it.DocumentedSql;
-import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,14 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
+import static io.outboxcdc.it.sql.Recovery.CHANGES;
+import static io.outboxcdc.it.sql.Recovery.recover;
+import static io.outboxcdc.it.sql.Recovery.recoverByHand;
+import static io.outboxcdc.it.sql.Recovery.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Events that a lost slot had not delivered. What would break: one is never sent, or overtakes another. */
 class RedeliveryIT extends EachPostgresVersion {
-
-    private static final String CHANGES =
-            "pg_logical_slot_peek_binary_changes('outbox', NULL, NULL, 'proto_version', '1',"
-                    + " 'publication_names', 'outbox') WHERE get_byte(data, 0) = ascii('I')";
 
     @Test
     void theyAreSentAgainInTheirOrderAndBeforeAllLaterOnes() throws Exception {
@@ -39,7 +34,7 @@ class RedeliveryIT extends EachPostgresVersion {
         database.loseSlot();
         database.run(event("4"));
 
-        assertThat(recover(Duration.ofHours(1))).isEqualTo(4);
+        assertThat(recoverLast(Duration.ofHours(1))).isEqualTo(4);
 
         database.run(event("5"));
         assertThat(database.query("SELECT substring(encode(data, 'escape') FROM 'key-([0-9])') FROM " + CHANGES))
@@ -59,7 +54,7 @@ class RedeliveryIT extends EachPostgresVersion {
 
         for (int time = 0; time < 3; time++) {
             database.run("SELECT pg_drop_replication_slot('outbox')");
-            assertThat(recover(Duration.ofHours(1))).isEqualTo(600);
+            assertThat(recoverLast(Duration.ofHours(1))).isEqualTo(600);
         }
 
         assertThat(database.query("SELECT substring(encode(data, 'escape') FROM 'key-([0-9]+)') FROM " + CHANGES))
@@ -146,7 +141,7 @@ class RedeliveryIT extends EachPostgresVersion {
         }
         database.run("SELECT pg_drop_replication_slot('outbox')");
 
-        recover(Duration.ofHours(1));
+        recoverLast(Duration.ofHours(1));
 
         assertThat(database.query("SELECT substring(encode(data, 'escape') FROM 'key-([0-9])') FROM " + CHANGES))
                 .containsExactly("1", "2");
@@ -209,7 +204,7 @@ class RedeliveryIT extends EachPostgresVersion {
             database.run("SELECT pg_drop_replication_slot('outbox')");
             writers.awaitProgress();
 
-            recover(Duration.ofHours(1));
+            recoverLast(Duration.ofHours(1));
 
             writers.awaitProgress();
             assertThat(writers.failures()).isEmpty();
@@ -226,7 +221,7 @@ class RedeliveryIT extends EachPostgresVersion {
         assertThat(upkeep.isAttached(partition)).isFalse();
 
         for (int time = 0; time < 2; time++) {
-            assertThat(recover(Duration.ofDays(40))).isEqualTo(2);
+            assertThat(recoverLast(Duration.ofDays(40))).isEqualTo(2);
 
             assertThat(database.insertsInSlot()).isEqualTo(2);
         }
@@ -243,7 +238,7 @@ class RedeliveryIT extends EachPostgresVersion {
                 .isEqualTo("0");
         database.run("SELECT pg_drop_replication_slot('outbox')");
 
-        assertThat(recover(Duration.ofDays(40))).isEqualTo(2);
+        assertThat(recoverLast(Duration.ofDays(40))).isEqualTo(2);
 
         assertThat(database.insertsInSlot()).isEqualTo(2);
     }
@@ -259,7 +254,7 @@ class RedeliveryIT extends EachPostgresVersion {
                 "SELECT pg_drop_replication_slot('outbox')");
         assertThat(upkeep.isAttached(partition)).isTrue();
 
-        assertThat(recover(Duration.ofDays(40))).isEqualTo(2);
+        assertThat(recoverLast(Duration.ofDays(40))).isEqualTo(2);
 
         assertThat(database.insertsInSlot()).isEqualTo(2);
     }
@@ -277,14 +272,9 @@ class RedeliveryIT extends EachPostgresVersion {
         }
         database.run(event("4"), event("5"));
         upkeep.interruptDetach("outbox_past_29");
-        OutboxSql newSlot = ScriptFolder.only(slot, "40_slot.sql");
 
         for (int time = 0; time < 2; time++) {
-            database.run("SELECT pg_drop_replication_slot('outbox')", "DELETE FROM outbox_slot");
-            database.apply(newSlot);
-            database.run(DocumentedSql.in(TestDatabase.SCRIPTS.resolve("README.md"), "When a slot is lost or gone")
-                    .get(0)
-                    .replace("2026-01-31 12:00+00", "2020-01-01"));
+            recoverByHand(database, slot);
 
             assertThat(sent(database)).containsExactly("key-1", "key-2", "key-3", "key-4", "key-5");
         }
@@ -295,35 +285,11 @@ class RedeliveryIT extends EachPostgresVersion {
                 version, Map.of("wal_level", "logical", "synchronous_commit", "on", "track_commit_timestamp", setting));
     }
 
-    /** The marks of the events in the slot, in its order. */
-    private static List<String> sent(TestDatabase database) throws SQLException {
-        return database.query("SELECT substring(encode(data, 'escape') FROM 'key-[0-9]+') FROM " + CHANGES);
-    }
-
     private static String event(String key) {
         return Events.insertWith("aggregate_id", "'key-" + key + "'");
     }
 
-    private long recover(Duration back) throws SQLException {
+    private long recoverLast(Duration back) throws SQLException {
         return recover(database, Instant.now().minus(back));
-    }
-
-    private static long recover(TestDatabase database, Instant since) throws SQLException {
-        try (Connection connection = database.connect();
-                Connection other = database.connect()) {
-            Situation found = new SlotDatabase(connection, "outbox").read(Optional.empty());
-            return recover(connection, other, found, since);
-        }
-    }
-
-    private static long recover(Connection connection, Connection other, Situation found, Instant since)
-            throws SQLException {
-        new SlotDatabase(connection, "outbox").perform(new Deed.Recreate(Optional.of(since)), found, Loss.NONE);
-        Redelivery redelivery =
-                new Redelivery(connection, "outbox", found.server().oldestOpen());
-        long expected = redelivery.rehearse(since).events();
-        long sent = redelivery.perform(since, "outbox", other);
-        assertThat(sent).isGreaterThanOrEqualTo(expected);
-        return sent;
     }
 }

@@ -1,0 +1,59 @@
+package io.outboxcdc.it.sql;
+
+import io.outboxcdc.cli.slot.Deed;
+import io.outboxcdc.cli.slot.Loss;
+import io.outboxcdc.cli.slot.Redelivery;
+import io.outboxcdc.cli.slot.Situation;
+import io.outboxcdc.cli.slot.SlotDatabase;
+import io.outboxcdc.it.DocumentedSql;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The two ways to make a slot anew and send events again, and what the slot holds then. */
+final class Recovery {
+
+    static final String CHANGES = "pg_logical_slot_peek_binary_changes('outbox', NULL, NULL, 'proto_version', '1',"
+            + " 'publication_names', 'outbox') WHERE get_byte(data, 0) = ascii('I')";
+
+    private Recovery() {}
+
+    /** The marks of the events in the slot, in its order. */
+    static List<String> sent(TestDatabase database) throws SQLException {
+        return database.query("SELECT substring(encode(data, 'escape') FROM 'key-[0-9]+') FROM " + CHANGES);
+    }
+
+    /** The steps of "When a slot is lost or gone" in sql/README.md, for all events; a script is put into the folder. */
+    static void recoverByHand(TestDatabase database, Path folder) throws Exception {
+        database.run("SELECT pg_drop_replication_slot('outbox')", "DELETE FROM outbox_slot");
+        database.apply(ScriptFolder.only(Files.createTempDirectory(folder, "slot"), "40_slot.sql"));
+        database.run(DocumentedSql.in(TestDatabase.SCRIPTS.resolve("README.md"), "When a slot is lost or gone")
+                .get(0)
+                .replace("2026-01-31 12:00+00", "2020-01-01"));
+    }
+
+    static long recover(TestDatabase database, Instant since) throws SQLException {
+        try (Connection connection = database.connect();
+                Connection other = database.connect()) {
+            Situation found = new SlotDatabase(connection, "outbox").read(Optional.empty());
+            return recover(connection, other, found, since);
+        }
+    }
+
+    static long recover(Connection connection, Connection other, Situation found, Instant since) throws SQLException {
+        new SlotDatabase(connection, "outbox").perform(new Deed.Recreate(Optional.of(since)), found, Loss.NONE);
+        Redelivery redelivery =
+                new Redelivery(connection, "outbox", found.server().oldestOpen());
+        long expected = redelivery.rehearse(since).events();
+        long sent = redelivery.perform(since, "outbox", other);
+        assertThat(sent).isGreaterThanOrEqualTo(expected);
+        return sent;
+    }
+}
