@@ -89,10 +89,10 @@ final class SlotReport {
         line("  Sends " + rehearsal.events() + " events again"
                 + topics.map(SlotReport::which).orElse(ALL_OF_THEM));
         if (rehearsal.repeats() > 0) {
-            line(
-                    "  Among them are " + rehearsal.repeats()
-                            + " that Kafka has: an earlier event of their aggregate is not there, or not"
-                            + " any more. That one comes late, and these are repeated behind it, so that the newest comes last.");
+            line("  Among them are " + rehearsal.repeats()
+                    + " that Kafka has: an earlier event of their aggregate is not there, or not"
+                    + " any more. That one comes late, and these are repeated behind it, so that the newest comes last."
+                    + " So it is from an id on that several rows share, since its records do not tell whose they are.");
         }
         if (!rehearsal.byCommit()) {
             line("  Their order is that of created_at: the server does not keep the times of commits"

@@ -152,24 +152,41 @@ class SendingAgainIT {
 
     /** With the key of a partitioned outbox. */
     @Test
-    void aRecordStandsForOneOfTheRowsThatShareItsId() throws Exception {
-        UUID old = delivered("retried");
-        Instant since = Instant.now();
-        UUID recent = delivered("retried");
-        loseTheSlot();
+    void rowsThatShareAnIdAreAllSentSinceARecordMayBeOfEither() throws Exception {
         outbox.execute("ALTER TABLE outbox DROP CONSTRAINT outbox_pkey, ADD PRIMARY KEY (id, created_at)");
         try {
-            outbox.insertAll(Map.of(recent, OutboxRow.of("retried")));
+            UUID old = delivered("retried");
+            Instant since = Instant.now();
+            UUID single = delivered("retried");
+            loseTheSlot();
+            UUID skipped = outbox.insert(OutboxRow.of("skipped"));
+            outbox.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+            pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
+            outbox.insertAll(Map.of(skipped, OutboxRow.of("retried")));
+            topics.await(EVENTS + "retried", skipped, SOON);
+            loseTheSlot();
             outbox.insertAll(Map.of(old, OutboxRow.of("retried")));
 
-            assertThat(sendAgain(since.toString())).contains("Sent 2 events again");
+            assertThat(sendAgain(since.toString())).contains("Sent 3 events again");
 
             UUID last = delivered("retried");
-            assertThat(topics.idsOf(EVENTS + "retried")).containsExactly(old, recent, recent, old, last);
-            assertThat(outbox.text("SELECT count(*) FROM outbox")).isEqualTo("5");
+            assertThat(topics.idsOf(EVENTS + "retried")).containsExactly(old, single, skipped, skipped, old, last);
+            topics.await(EVENTS + "skipped", skipped, SOON);
+            assertThat(outbox.text("SELECT count(*) FROM outbox")).isEqualTo("6");
         } finally {
             outbox.execute("DELETE FROM outbox; ALTER TABLE outbox DROP CONSTRAINT outbox_pkey, ADD PRIMARY KEY (id)");
         }
+    }
+
+    @Test
+    void columnsOfOnesOwnAreNotTakenForThoseOfTheComparison() throws Exception {
+        delivered("own");
+        loseTheSlot();
+        outbox.execute("ALTER TABLE outbox ADD delivered boolean, ADD behind_gap boolean, ADD origin text");
+
+        assertThat(sendAgain()).contains("Sent 0 events again");
+
+        outbox.execute("ALTER TABLE outbox DROP delivered, DROP behind_gap, DROP origin");
     }
 
     @Test

@@ -17,34 +17,24 @@ import java.util.stream.Collectors;
 final class ArrivedIds {
 
     /**
-     * A record stands for one row. Of rows that share an id the earlier ones have the first claim, and before them those that are too old to
-     * be sent again.
-     */
-    private static final String JUDGE = """
-            CREATE TEMPORARY TABLE judged ON COMMIT DROP AS
-            SELECT at, delivered, bool_or(missing) OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY %1$s) AS behind_gap
-            FROM (
-                SELECT at, aggregate_type, aggregate_id, %1$s,
-                    coalesce(seen.events, 0) >= sharing.total - later AS delivered,
-                    coalesce(seen.records, 0) < sharing.total - later AS missing
-                FROM (SELECT ctid AS at, id, aggregate_type, aggregate_id, %1$s,
-                        count(*) OVER (PARTITION BY id) - row_number() OVER (PARTITION BY id ORDER BY %1$s) AS later
-                    FROM again) AS event
-                JOIN (SELECT id, count(*) AS total FROM (%%s) AS every_row WHERE id IN (SELECT id FROM again) GROUP BY id) AS sharing
-                    USING (id)
-                LEFT JOIN (SELECT id, count(*) FILTER (WHERE delivered) AS events, count(*) AS records FROM pg_temp.arrived GROUP BY id)
-                    AS seen ON seen.id = event.id::text) AS claimed
-            """.formatted(Redelivery.ORDER);
-
-    /**
      * An event stays behind a missing one of its aggregate, which would else have the last word. A dead letter stays, since its row may
-     * have been corrected, and is no gap.
+     * have been corrected, and is no gap. An id that several rows have is one: its records do not tell whose they are.
      */
-    private static final String LEAVE_OUT =
-            "DELETE FROM again USING judged WHERE again.ctid = judged.at AND delivered AND NOT behind_gap";
+    private static final String LEAVE_OUT = """
+            DELETE FROM again WHERE id IN (
+                SELECT id FROM (
+                    SELECT again.id, seen.delivered,
+                        bool_or(seen.id IS NULL OR shared.id IS NOT NULL)
+                            OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY %s) AS behind_gap
+                    FROM again LEFT JOIN (SELECT id, bool_or(delivered) AS delivered FROM pg_temp.arrived GROUP BY id) AS seen
+                        ON seen.id = again.id::text
+                    LEFT JOIN (SELECT id FROM (%s) AS every_row WHERE id IN (SELECT id FROM again) GROUP BY id HAVING count(*) > 1) AS shared
+                        ON shared.id = again.id) AS event
+                WHERE delivered AND NOT behind_gap)
+            """;
 
     private static final String REPEATS =
-            "SELECT count(*) FROM again JOIN judged ON again.ctid = judged.at WHERE delivered";
+            "SELECT count(*) FROM again WHERE id::text IN (SELECT id FROM pg_temp.arrived WHERE delivered)";
 
     private static final int BATCH = 10_000;
 
@@ -72,20 +62,19 @@ final class ArrivedIds {
         }
     }
 
-    /** Takes what need not be sent out of the table {@code again}, which was filled from these; once in a transaction. */
+    /** Takes what need not be sent out of the table {@code again}, which was filled from these. */
     static void leaveOut(Connection connection, List<EventTable> tables) throws SQLException {
+        String ids = tables.stream()
+                .map(table -> "SELECT id FROM " + table.name())
+                .collect(Collectors.joining(" UNION ALL "));
         try (Statement statement = connection.createStatement()) {
             // Nobody else analyses a temporary table, and writers wait for this plan.
             statement.execute("ANALYZE again (id)");
-            statement.execute(JUDGE.formatted(tables.stream()
-                    .map(table -> "SELECT id FROM " + table.name())
-                    .collect(Collectors.joining(" UNION ALL "))));
-            statement.execute("ANALYZE judged");
-            statement.execute(LEAVE_OUT);
+            statement.execute(LEAVE_OUT.formatted(Redelivery.ORDER, ids));
         }
     }
 
-    /** How many events in the table {@code again} Kafka has already, after {@link #leaveOut}. */
+    /** How many events in the table {@code again} Kafka has already. */
     static long repeats(Connection connection) throws SQLException {
         try (Statement query = connection.createStatement();
                 ResultSet row = query.executeQuery(REPEATS)) {

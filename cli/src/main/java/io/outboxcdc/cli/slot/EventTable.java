@@ -13,9 +13,10 @@ import java.util.List;
  * @param name quoted where that is needed
  * @param values SQL that gives each of {@link #WRITABLE_COLUMNS} its value from a row of this table
  * @param lacking the columns of the outbox that it has not, separated by commas; they get their default
+ * @param required those among these that have no default and may not be NULL
  * @param surplus those that it has and the outbox has not
  */
-record EventTable(String name, String values, String lacking, String surplus) {
+record EventTable(String name, String values, String lacking, String required, String surplus) {
 
     static final String WRITABLE_COLUMNS = """
             SELECT * FROM pg_attribute WHERE attrelid = 'public.outbox'::regclass AND attnum > 0 AND NOT attisdropped
@@ -42,12 +43,15 @@ record EventTable(String name, String values, String lacking, String surplus) {
             WITH own AS (SELECT attname FROM pg_attribute WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped)
             SELECT string_agg(CASE WHEN attname = 'created_at' THEN ?
                     WHEN own.attname IS NOT NULL THEN quote_ident(attname)
-                    ELSE coalesce(pg_get_expr(adbin, adrelid), 'NULL') END, ', ' ORDER BY attnum),
+                    ELSE coalesce(fallback, 'NULL') END, ', ' ORDER BY attnum),
                 coalesce(string_agg(quote_ident(attname), ', ' ORDER BY attnum) FILTER (WHERE own.attname IS NULL), ''),
+                coalesce(string_agg(quote_ident(attname), ', ' ORDER BY attnum)
+                    FILTER (WHERE own.attname IS NULL AND fallback IS NULL AND (attnotnull OR typnotnull)), ''),
                 (SELECT coalesce(string_agg(quote_ident(attname), ', ' ORDER BY attname), '') FROM own
                     WHERE attname NOT IN (SELECT attname FROM pg_attribute WHERE attrelid = 'public.outbox'::regclass))
             FROM (%s) AS writable LEFT JOIN own USING (attname)
-                LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
+                LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum JOIN pg_type ON pg_type.oid = atttypid,
+                coalesce(pg_get_expr(adbin, adrelid), pg_get_expr(typdefaultbin, 0)) AS fallback
             """.formatted(WRITABLE_COLUMNS);
 
     /** The outbox, then what was taken off it. */
@@ -62,7 +66,7 @@ record EventTable(String name, String values, String lacking, String surplus) {
     /**
      * One column less and one more may be the same one under a new name; the catalog does not tell.
      *
-     * @throws SQLException when a value might be lost by that
+     * @throws SQLException when a value might be lost by that, or there is none for a column that needs one
      */
     void checkColumns() throws SQLException {
         if (!lacking.isEmpty() && !surplus.isEmpty()) {
@@ -70,6 +74,12 @@ record EventTable(String name, String values, String lacking, String surplus) {
                     ("%1$s holds events to be sent again, and was taken off before the outbox was altered: it has %2$s,"
                                     + " and the outbox has %3$s. Alter it likewise (ALTER TABLE %1$s RENAME COLUMN, or DROP COLUMN), and run this again.")
                             .formatted(name, surplus, lacking));
+        }
+        if (!required.isEmpty()) {
+            throw new SQLException(
+                    ("%1$s holds events to be sent again, and was taken off before the outbox got %2$s, which may not be NULL."
+                                    + " Give them a value (ALTER TABLE %1$s ADD COLUMN ... DEFAULT ...), and run this again.")
+                            .formatted(name, required));
         }
     }
 
@@ -79,7 +89,7 @@ record EventTable(String name, String values, String lacking, String surplus) {
             query.setString(2, time);
             try (ResultSet row = query.executeQuery()) {
                 row.next();
-                return new EventTable(name, row.getString(1), row.getString(2), row.getString(3));
+                return new EventTable(name, row.getString(1), row.getString(2), row.getString(3), row.getString(4));
             }
         }
     }

@@ -69,10 +69,12 @@ class RedeliveryOfOddRowsIT extends EachPostgresVersion {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"bigint|null", "bigint NOT NULL DEFAULT 7|7", "text DEFAULT 'why?'|why?"})
+            value = {"bigint|null", "bigint NOT NULL DEFAULT 7|7", "text DEFAULT 'why?'|why?", "tenant|main"})
     void aColumnThatWasAddedSinceHasItsDefault(String definition, String expected) throws Exception {
         takeOffOneEvent();
-        database.run("ALTER TABLE outbox ADD COLUMN own " + definition);
+        database.run(
+                "CREATE DOMAIN tenant AS text NOT NULL DEFAULT 'main'",
+                "ALTER TABLE outbox ADD COLUMN own " + definition);
 
         assertThat(recover(database, LONG_AGO)).isEqualTo(1);
 
@@ -81,12 +83,27 @@ class RedeliveryOfOddRowsIT extends EachPostgresVersion {
     }
 
     @Test
-    void anEventWithoutAValueThatIsAskedForByNowStaysAndStopsNoOther() throws Exception {
+    void aColumnThatWasAddedSinceAndNeedsAValueIsNamedAndNoEventIsPassedOver() throws Exception {
         String partition = takeOffOneEvent();
         write(UUID.randomUUID(), 2, NOW);
         database.run(
                 "ALTER TABLE outbox ADD COLUMN own bigint NOT NULL DEFAULT 7",
                 "ALTER TABLE outbox ALTER COLUMN own DROP DEFAULT");
+
+        assertThatThrownBy(() -> recover(database, LONG_AGO)).hasMessageContainingAll(partition, "own", "ADD COLUMN");
+
+        database.run("ALTER TABLE " + partition + " ADD COLUMN own bigint DEFAULT 7");
+        recover(database, LONG_AGO);
+        assertThat(sent(database)).containsExactly("key-1", "key-2");
+    }
+
+    @Test
+    void anEventWithANullThatIsRefusedByNowStaysAndStopsNoOther() throws Exception {
+        String partition = takeOffOneEvent();
+        write(UUID.randomUUID(), 2, NOW);
+        database.run(
+                "ALTER TABLE " + partition + " ADD COLUMN own bigint",
+                "ALTER TABLE outbox ADD COLUMN own bigint NOT NULL DEFAULT 7");
 
         recover(database, LONG_AGO);
 
