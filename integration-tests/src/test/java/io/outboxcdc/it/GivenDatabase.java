@@ -20,7 +20,8 @@ final class GivenDatabase implements AutoCloseable {
     }
 
     static GivenDatabase start(Map<String, String> settings) throws IOException {
-        EmbeddedPostgres.Builder builder = EmbeddedPostgres.builder().setPGStartupWait(Duration.ofMinutes(3));
+        EmbeddedPostgres.Builder builder =
+                EmbeddedPostgres.builder().setPort(ReservedPorts.next()).setPGStartupWait(Duration.ofMinutes(3));
         settings.forEach(builder::setServerConfig);
         return new GivenDatabase(builder.start());
     }

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.it.ReservedPorts;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import io.zonky.test.db.postgres.embedded.PgBinaryResolver;
 
@@ -35,6 +36,7 @@ public enum PostgresVersion implements PgBinaryResolver {
     /** A server of this version, which is given time to start. */
     EmbeddedPostgres.Builder server() {
         return EmbeddedPostgres.builder()
+                .setPort(ReservedPorts.next())
                 .setPgBinaryResolver(this)
                 .setPGStartupWait(Duration.ofMinutes(3))
                 .setOverrideWorkingDirectory(new File(System.getProperty("postgres.binaries"), "run"));
