@@ -22,14 +22,15 @@
     <module>smt-outbox-router</module>
     <module>outbox-client</module>
     <module>service</module>
-    <module>local-broker</module>
-    <module>local-stack</module>
+    <module>outbox-admin</module>
+    <module>dev/local-broker</module>
+    <module>dev/local-stack</module>
     <module>monitoring</module>
     <module>polling-relay</module>
-    <module>benchmarks</module>
+    <module>dev/benchmarks</module>
     <module>cli</module>
-    <module>debezium-router-tests</module>
-    <module>plugin-sbom</module>
+    <module>dev/debezium-router-tests</module>
+    <module>dev/plugin-sbom</module>
     <module>integration-tests</module>
   </modules>
 
@@ -151,6 +152,11 @@
         <version>${opentelemetry.version}</version>
       </dependency>
 
+      <dependency>
+        <groupId>io.outboxcdc</groupId>
+        <artifactId>outbox-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.outboxcdc</groupId>
         <artifactId>outbox-benchmarks</artifactId>

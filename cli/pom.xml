@@ -17,6 +17,10 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-admin</artifactId>
+    </dependency>
     <!-- The consumer of the demo needs a connection for each transaction. -->
     <dependency>
       <groupId>com.zaxxer</groupId>

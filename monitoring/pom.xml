@@ -18,6 +18,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-admin</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

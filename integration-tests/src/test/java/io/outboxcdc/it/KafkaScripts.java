@@ -55,7 +55,7 @@ public final class KafkaScripts {
                         "JAVA",
                                 Path.of(System.getProperty("java.home"), "bin", "java")
                                         .toString(),
-                        "CLASS_PATH", TestHome.path().resolve("local-broker/target/kafka") + "/*:" + classes,
+                        "CLASS_PATH", TestHome.path().resolve("dev/local-broker/target/kafka") + "/*:" + classes,
                         "NOTED_COMMANDS", noted.toString()));
     }
 

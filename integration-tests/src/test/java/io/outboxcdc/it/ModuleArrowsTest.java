@@ -25,10 +25,11 @@ class ModuleArrowsTest {
                             "smt-outbox-router",
                             "outbox-client",
                             "service",
-                            "local-stack",
+                            "outbox-admin",
+                            "dev/local-stack",
                             "monitoring",
                             "polling-relay",
-                            "benchmarks",
+                            "dev/benchmarks",
                             "cli")
                     .map(module -> HOME.resolve(module).resolve("target/classes"))
                     .toList());

@@ -37,7 +37,7 @@ class StrimziWorkerIT {
         String connector = "debezium-connector-postgres";
         Files.createSymbolicLink(
                 artifact.resolve(connector),
-                TestHome.path().resolve("local-stack/target/runtime/plugins").resolve(connector));
+                TestHome.path().resolve("dev/local-stack/target/runtime/plugins").resolve(connector));
         settings.put("plugin.path", plugins.toString());
 
         try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(

@@ -18,11 +18,12 @@ import java.util.stream.Stream;
  */
 record WorkerInstallation(Path home) {
 
-    private static final String RUNTIME = "local-stack/target/runtime";
+    private static final String RUNTIME = "dev/local-stack/target/runtime";
 
     /** With the software of the project's own stack. */
     static WorkerInstallation in(Path home) throws IOException {
-        for (String shared : List.of("connector-configs", "local-broker", "sql")) {
+        Files.createDirectories(home.resolve("dev"));
+        for (String shared : List.of("connector-configs", "dev/local-broker", "sql")) {
             Files.createSymbolicLink(home.resolve(shared), TestHome.path().resolve(shared));
         }
         WorkerInstallation installation = new WorkerInstallation(home);
@@ -97,7 +98,7 @@ record WorkerInstallation(Path home) {
         CONNECT(
                 "Kafka Connect",
                 "org.apache.kafka.connect.json.JsonConverter",
-                "local-broker/target/kafka",
+                "dev/local-broker/target/kafka",
                 RUNTIME + "/connect");
 
         final String label;
