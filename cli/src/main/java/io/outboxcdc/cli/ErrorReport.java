@@ -1,5 +1,7 @@
 package io.outboxcdc.cli;
 
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.stack.StackException;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -16,7 +18,7 @@ final class ErrorReport implements IExecutionExceptionHandler {
 
     @Override
     public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) throws Exception {
-        if (interruption.isRequested()) {
+        if (interruption.isRequested() || failure instanceof InterruptedException) {
             command.getErr().println("outboxctl: interrupted.");
             return Interruption.EXIT_CODE;
         }

@@ -1,5 +1,20 @@
 package io.outboxcdc.cli;
 
+import io.outboxcdc.cli.completion.CompletionCommand;
+import io.outboxcdc.cli.verify.VerifyCommand;
+import io.outboxcdc.cli.up.UpCommand;
+import io.outboxcdc.cli.tail.TailCommand;
+import io.outboxcdc.cli.slot.SlotCommand;
+import io.outboxcdc.cli.maintain.MaintainCommand;
+import io.outboxcdc.cli.deploy.DeployCommand;
+import io.outboxcdc.cli.demo.DemoCommand;
+import io.outboxcdc.cli.consume.ConsumeCommand;
+import io.outboxcdc.cli.bench.BenchCommand;
+import picocli.CommandLine.Help;
+import java.util.Map;
+import io.outboxcdc.cli.console.Interruption;
+import java.nio.charset.Charset;
+import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.service.DriverLog;
 import io.outboxcdc.service.PostgresUrl;
 import picocli.CommandLine;
@@ -33,7 +48,8 @@ import java.util.regex.Pattern;
             BenchCommand.class,
             MaintainCommand.class,
             SlotCommand.class,
-            HelpCommand.class
+            CompletionCommand.class,
+HelpCommand.class
         })
 public final class Outboxctl {
 
@@ -48,12 +64,34 @@ public final class Outboxctl {
      */
     public static void main(String[] arguments) {
         DriverLog.withholdUrls();
-        Interruption interruption = Interruption.install();
-        System.exit(commandLine(interruption).execute(arguments));
-    }
+        // Built directly on the streams, so that checkError() reports a closed pipe.
+PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
+PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
+System.exit(execute(commandLine(System.getenv(), Interruption.install()), out, err, arguments));
+}
 
-    static CommandLine commandLine(Interruption interruption) {
-        return new CommandLine(new Outboxctl(), new CommandFactory(interruption))
+/**
+ * Runs one command in the calling thread and returns its exit code. Installs no signal handler and never exits the JVM;
+ * interrupt the thread to stop a command. Safe to call concurrently.
+ *
+ * @param environment used instead of the process environment
+ */
+public static int run(Map<String, String> environment, PrintWriter out, PrintWriter err, String... arguments) {
+CommandLine command = commandLine(environment, new Interruption());
+return execute(command.setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF)), out, err, arguments);
+}
+
+private static int execute(CommandLine command, PrintWriter out, PrintWriter err, String[] arguments) {
+try {
+return command.setOut(out).setErr(err).execute(arguments);
+} finally {
+out.flush();
+err.flush();
+}
+}
+
+static CommandLine commandLine(Map<String, String> environment, Interruption interruption) {
+return new CommandLine(new Outboxctl(), new Invocation(environment, interruption))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(Outboxctl::explain)
                 .setExecutionExceptionHandler(new ErrorReport(interruption));

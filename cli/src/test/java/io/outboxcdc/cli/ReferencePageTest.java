@@ -1,5 +1,6 @@
 package io.outboxcdc.cli;
 
+import io.outboxcdc.cli.console.Interruption;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
@@ -31,7 +32,7 @@ class ReferencePageTest {
     }
 
     private static String page() {
-        CommandLine root = Outboxctl.commandLine(new Interruption());
+        CommandLine root = Outboxctl.commandLine(Map.of(), new Interruption());
         StringBuilder page = new StringBuilder("""
                 # outboxctl
 

@@ -1,5 +1,7 @@
 package io.outboxcdc.cli;
 
+import java.util.Map;
+import io.outboxcdc.cli.console.Interruption;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
@@ -92,7 +94,7 @@ class StackArgumentsTest {
     void contradictionsAreUsageErrorsThatNameTheOption(Case wrong) {
         System.setProperty("outbox.home", "..");
         StringWriter errors = new StringWriter();
-        CommandLine command = Outboxctl.commandLine(new Interruption()).setErr(new PrintWriter(errors));
+        CommandLine command = Outboxctl.commandLine(Map.of(), new Interruption()).setErr(new PrintWriter(errors));
 
         int exitCode = command.execute(wrong.arguments().toArray(String[]::new));
 

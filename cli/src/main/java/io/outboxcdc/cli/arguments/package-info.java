@@ -1,0 +1,5 @@
+/** Options that several commands share. */
+@NullMarked
+package io.outboxcdc.cli.arguments;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,196 @@
+package io.outboxcdc.cli.deploy;
+
+import io.outboxcdc.cli.arguments.JdbcUrlText;
+import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.ConnectArgument;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.deploy.Deployment.Review;
+import io.outboxcdc.stack.PostgresAddress;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+
+/** Brings a connector to a Connect cluster. */
+@Command(
+        name = "deploy",
+        description = {
+            "Checks a connector's configuration, shows what it changes, deploys it to Kafka Connect, and returns when the"
+                    + " connector delivers.",
+            "Nothing is deployed as long as something speaks against it; all of that is said at once. A connector that is"
+                    + " there already is changed."
+        })
+public final class DeployCommand implements Callable<Integer> {
+
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description = "The configuration, as PUT /connectors/NAME/config or POST /connectors take it.")
+    private Path file = Path.of("");
+
+    @Mixin
+    private ConnectArgument connect = new ConnectArgument();
+
+    @Option(
+            names = "--connector",
+            paramLabel = "NAME",
+            description = "The connector's name (default: the one in the file, else outbox).")
+    private @Nullable String connector;
+
+    @Option(
+            names = "--jdbc-url",
+            converter = JdbcUrlText.class,
+            paramLabel = "URL",
+            description = {
+                "The database, to look at slot, publication and stored offset: jdbc:postgresql://host:port/db?user=...",
+                "The password may also come from the environment variable PGPASSWORD."
+            })
+    private @Nullable String jdbcUrl;
+
+    @Mixin
+    private KafkaArguments kafka = new KafkaArguments();
+
+    @Option(names = "--dry-run", description = "Check and show the changes only.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--keep-existing",
+            description =
+                    "Leave a connector alone that is there already, and only say how the file differs. One that is"
+                            + " STOPPED with the settings of the file is started: an interrupted deployment leaves it so.")
+    private boolean keepExisting;
+
+    @Option(
+            names = "--accept",
+            paramLabel = "NAME",
+            description = "Deploy although this was found: the name in brackets. May be given more than once.")
+    private Set<String> accepted = Set.of();
+
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            defaultValue = "0",
+            description = "Wait so long for Kafka Connect and the database to come up (default: ${DEFAULT-VALUE}).")
+    private long waitSeconds;
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        ConnectorFile read = read();
+        Wanted wanted = new Wanted(
+                Optional.ofNullable(connector).or(read::name).orElse("outbox"),
+                read.settings(),
+                Optional.ofNullable(jdbcUrl).map(url -> DatabaseArgument.address(command, url)),
+                kafka.areGiven() ? Optional.of(kafka.client()) : Optional.empty(),
+                accepted);
+        if (dryRun && !connect.isGiven()) {
+            tell(
+                    wanted,
+                    Deployment.reviewAlone(wanted),
+                    "the file alone was looked at; with --connect-url the worker is asked too");
+            return 0;
+        }
+        awaitParts(wanted.database());
+        return deploy(wanted, new Deployment(connect.rest(), connect.reader(wanted.name()), wanted));
+    }
+
+    private int deploy(Wanted wanted, Deployment deployment) throws InterruptedException {
+        PrintWriter out = command.commandLine().getOut();
+        Review review = deployment.review();
+        if (review.isWhole()) {
+            out.println("connector " + wanted.name() + " at " + connect.url() + " "
+                    + review.existing()
+                            .map(found -> "is " + found.state()
+                                    + (found.failedTasks().isEmpty() ? "" : ", and its task has FAILED"))
+                            .orElse("is new"));
+        }
+        review.changes().forEach(change -> out.println("  " + change));
+        if (keepExisting && review.existing().isPresent() && !review.mayBeHalfDeployed()) {
+            out.println("Connector " + wanted.name() + " stays as it is."
+                    + (review.changes().isEmpty()
+                            ? ""
+                            : " The file differs, as shown; without --keep-existing it is deployed."));
+            return 0;
+        }
+        tell(wanted, review.problems(), notLookedAt(wanted));
+        if (review.changes().isEmpty()
+                && review.existing().map(deployment::delivers).orElse(false)) {
+            out.println("No change: connector " + wanted.name() + " has these settings, and delivers.");
+        } else if (dryRun) {
+            out.println("Nothing was done.");
+        } else {
+            List<Problem> found = deployment.apply(review);
+            tell(wanted, found, "");
+            out.println("Connector " + wanted.name() + (found.isEmpty() ? " delivers." : " runs."));
+        }
+        return 0;
+    }
+
+    private static String notLookedAt(Wanted wanted) {
+        List<String> missing = new ArrayList<>();
+        if (wanted.database().isEmpty()) {
+            missing.add("slot, publication and stored offset (--jdbc-url)");
+        }
+        if (wanted.kafka().isEmpty()) {
+            missing.add("topics that are there (--bootstrap-servers)");
+        }
+        return missing.isEmpty() ? "" : "not looked at: " + String.join(", ", missing);
+    }
+
+    private void tell(Wanted wanted, List<Problem> problems, String limits) {
+        PrintWriter out = command.commandLine().getOut();
+        problems.stream().filter(problem -> !problem.refuses()).forEach(problem -> out.println("  note  " + problem));
+        if (!limits.isEmpty()) {
+            out.println("  " + limits);
+        }
+        out.flush();
+        refuse(wanted, problems);
+    }
+
+    private ConnectorFile read() {
+        try {
+            return ConnectorFile.parse(Files.readString(file));
+        } catch (IOException e) {
+            throw new ParameterException(
+                    command.commandLine(),
+                    "the file " + file + " cannot be read: " + e.getClass().getSimpleName());
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure("the file " + file + " is no connector configuration: " + e.getMessage() + ".");
+        }
+    }
+
+    private void awaitParts(Optional<PostgresAddress> address) {
+        Duration wait = Duration.ofSeconds(waitSeconds);
+        if (!wait.isZero()) {
+            connect.rest().awaitReady(wait);
+            address.ifPresent(given -> given.awaitReady(wait));
+        }
+    }
+
+    private static void refuse(Wanted wanted, List<Problem> problems) {
+        List<Problem> refusals = problems.stream().filter(Problem::refuses).toList();
+        if (!refusals.isEmpty()) {
+            throw new CommandFailure("connector " + wanted.name() + " is not deployed:\n"
+                    + refusals.stream().map(problem -> "  " + problem).collect(Collectors.joining("\n")));
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.outboxcdc.cli.maintain;
+
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.client.upkeep.OutboxUpkeep;
+import io.outboxcdc.client.upkeep.UpkeepStep;
+import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.stack.sql.OutboxPreflight;
+import io.outboxcdc.stack.sql.OutboxTarget;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/** Runs one round of upkeep. */
+@Command(
+        name = "maintain",
+        description = {
+            "Runs one round of upkeep: makes partitions ahead, removes events that are older than the retention and that"
+                    + " every slot has confirmed. Run it every minute.",
+            "Prints a line for each thing that was done, or kept and why."
+        })
+public final class MaintainCommand implements Callable<Integer> {
+
+    private static final String UNDEFINED_FUNCTION = "42883";
+    private static final String UNDEFINED_TABLE = "42P01";
+    private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
+    /** An outbox of the relay has none of the upkeep's functions. */
+    private static final Set<String> NOT_THERE = Set.of(UNDEFINED_FUNCTION, UNDEFINED_TABLE);
+
+    @Mixin
+    private DatabaseArgument database = new DatabaseArgument();
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        PrintWriter out = command.commandLine().getOut();
+        PostgresAddress address = database.address();
+        try (Connection connection = address.connect()) {
+            round(connection, address).forEach(out::println);
+        } catch (SQLException e) {
+            throw new CommandFailure("upkeep of the outbox in " + address + " failed: " + firstLine(e) + remedy(e), e);
+        }
+        out.flush();
+        return 0;
+    }
+
+    private static List<UpkeepStep> round(Connection connection, PostgresAddress address)
+            throws SQLException, InterruptedException {
+        try {
+            return OutboxUpkeep.round(connection);
+        } catch (SQLException e) {
+            if (NOT_THERE.contains(String.valueOf(e.getSQLState()))
+                    && OutboxPreflight.isOfRelay(connection, OutboxTarget.standard())) {
+                throw new CommandFailure(
+                        "the polling relay publishes the outbox in " + address
+                                + ", and removes its rows by itself after retention.ms: it needs no upkeep."
+                                + " See docs/how-to/run-the-polling-relay.md.",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    private static String firstLine(SQLException failure) {
+        return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
+    }
+
+    private static String remedy(SQLException failure) {
+        return switch (String.valueOf(failure.getSQLState())) {
+            case UNDEFINED_FUNCTION, UNDEFINED_TABLE -> ". Apply the scripts in sql/, from 15_event_rules.sql on.";
+            case INSUFFICIENT_PRIVILEGE -> ". The user must be a member of outbox_owner: GRANT outbox_owner TO ...";
+            default -> "";
+        };
+    }
+}

@@ -1,0 +1,36 @@
+package io.outboxcdc.cli.console;
+
+import io.outboxcdc.stack.StackException;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
+
+/** What would break: Ctrl-C waits for a part that is just being started, or shows its failure. */
+class InterruptionTest {
+
+    private final Interruption interruption = new Interruption();
+
+    @Test
+    void aRequestBreaksOffWhatLastsAndTheCommandEndsInOrder() {
+        interruption.endsInOrder();
+
+        interruption.breakingOff(() -> {
+            interruption.request();
+            assertThat(Thread.currentThread().isInterrupted()).isTrue();
+            throw new StackException("The start of Kafka was interrupted.");
+        });
+
+        assertThat(Thread.currentThread().isInterrupted()).isFalse();
+        interruption.breakingOff(() -> fail("Nothing is begun any more."));
+    }
+
+    @Test
+    void aFailureThatNobodyAskedForIsOne() {
+        assertThatThrownBy(() -> interruption.breakingOff(() -> {
+                    throw new StackException("Kafka did not come up.");
+                }))
+                .isInstanceOf(StackException.class);
+    }
+}

@@ -1,0 +1,72 @@
+package io.outboxcdc.cli.deploy;
+
+import io.outboxcdc.cli.Outboxctl;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What needs no Kafka Connect: a file can be looked at wherever it is kept. */
+class DeployCommandTest {
+
+    private static final Path SHIPPED = Path.of("..", "connector-configs", "outbox-connector.json");
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aFileAloneIsInOrderRefusedOrAccepted() throws IOException {
+        assertThat(deploy(SHIPPED, "--dry-run")).isZero();
+        assertThat(out.toString()).contains("the file alone was looked at");
+
+        Path tolerant = Files.writeString(
+                folder.resolve("tolerant.json"),
+                Files.readString(SHIPPED).replace("\"errors.tolerance\": \"none\"", "\"errors.tolerance\": \"all\""));
+        assertThat(deploy(tolerant, "--dry-run")).isEqualTo(1);
+        assertThat(err.toString()).contains("[errors.tolerance] errors.tolerance=all: rows that fail are dropped");
+
+        assertThat(deploy(tolerant, "--dry-run", "--accept", "errors.tolerance"))
+                .isZero();
+        assertThat(out.toString()).contains("note  [errors.tolerance]");
+    }
+
+    @Test
+    void valuesThatTheRouterWouldRefuseAreRefusedWithoutAWorkerToo() throws IOException {
+        Path wrong = Files.writeString(
+                folder.resolve("wrong.json"),
+                Files.readString(SHIPPED)
+                        .replace(
+                                "\"transforms.outbox.on.invalid.event\": \"dead-letter\"",
+                                "\"transforms.outbox.on.invalid.event\": \"skip\""));
+
+        assertThat(deploy(wrong, "--dry-run")).isEqualTo(1);
+
+        assertThat(err.toString())
+                .contains("[transforms.outbox] the router refuses its options", "on.invalid.event", "skip");
+    }
+
+    @Test
+    void wrongArgumentsAreToldApartFromRefusals() {
+        assertThat(deploy(folder.resolve("nothing.json"), "--dry-run")).isEqualTo(2);
+        assertThat(deploy(SHIPPED)).isEqualTo(2);
+        assertThat(err.toString()).contains("cannot be read", "--connect-url is missing");
+    }
+
+    private int deploy(Path file, String... more) {
+        String[] arguments = new String[more.length + 2];
+        arguments[0] = "deploy";
+        arguments[1] = file.toString();
+        System.arraycopy(more, 0, arguments, 2, more.length);
+        return Outboxctl.run(Map.of(), new PrintWriter(out), new PrintWriter(err), arguments);
+    }
+}

@@ -1,0 +1,64 @@
+package io.outboxcdc.cli.slot;
+
+import io.outboxcdc.monitor.core.Lsn;
+import org.junit.jupiter.api.Test;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: an operator does not dare what loses nothing, or dares what loses events. */
+class SlotReportTest {
+
+    private static final Instant SINCE = Instant.parse("2026-01-31T12:00:00Z");
+    private static final Loss TWO = new Loss(2048, Optional.of(new Loss.Count(2, false)), "");
+    private static final Situation SITUATION = new Situation(
+            new Situation.Server(
+                    "7000",
+                    "shop",
+                    false,
+                    17,
+                    new Lsn(1),
+                    1,
+                    true,
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    false),
+            Optional.empty(),
+            Optional.empty());
+
+    @Test
+    void aSlotThatIsMadeAnewLosesWhatItHasNotDelivered() {
+        assertThat(cost(Optional.empty(), TWO))
+                .contains("recreate  loses up to 2 events in 2.0 kB of WAL")
+                .contains("how to send them again");
+    }
+
+    @Test
+    void whatIsSentAgainIsNotCalledLost() {
+        assertThat(cost(Optional.of(SINCE), TWO.sendingAgainSince(SINCE)))
+                .contains("recreate  sends the events again that were written since " + SINCE
+                        + ", and loses only those that were written before " + SINCE
+                        + " or are not in the outbox (of up to 2 events in 2.0 kB of WAL)")
+                .contains("give an earlier time")
+                .doesNotContain("how to send them again");
+        assertThat(cost(Optional.of(SINCE), Loss.NONE.sendingAgainSince(SINCE)))
+                .contains("and loses no event")
+                .doesNotContain("earlier time");
+        Loss uncounted = new Loss(2048, Optional.empty(), "there is no slot");
+        assertThat(cost(Optional.of(SINCE), uncounted.sendingAgainSince(SINCE)))
+                .contains("and loses only those that were written before " + SINCE
+                        + " or are not in the outbox (nobody can count them: there is no slot)");
+    }
+
+    private static String cost(Optional<Instant> sendAgainSince, Loss loss) {
+        StringWriter text = new StringWriter();
+        new SlotReport(new PrintWriter(text), "outbox").cost(new Deed.Recreate(sendAgainSince), SITUATION, loss);
+        return text.toString();
+    }
+}
