@@ -1,32 +1,32 @@
 package io.outboxcdc.cli;
 
-import io.outboxcdc.cli.completion.CompletionCommand;
-import io.outboxcdc.cli.verify.VerifyCommand;
-import io.outboxcdc.cli.up.UpCommand;
-import io.outboxcdc.cli.tail.TailCommand;
-import io.outboxcdc.cli.slot.SlotCommand;
-import io.outboxcdc.cli.maintain.MaintainCommand;
-import io.outboxcdc.cli.deploy.DeployCommand;
-import io.outboxcdc.cli.demo.DemoCommand;
-import io.outboxcdc.cli.consume.ConsumeCommand;
 import io.outboxcdc.cli.bench.BenchCommand;
-import picocli.CommandLine.Help;
-import java.util.Map;
+import io.outboxcdc.cli.completion.CompletionCommand;
 import io.outboxcdc.cli.console.Interruption;
-import java.nio.charset.Charset;
 import io.outboxcdc.cli.console.Invocation;
+import io.outboxcdc.cli.consume.ConsumeCommand;
+import io.outboxcdc.cli.demo.DemoCommand;
+import io.outboxcdc.cli.deploy.DeployCommand;
+import io.outboxcdc.cli.maintain.MaintainCommand;
+import io.outboxcdc.cli.slot.SlotCommand;
+import io.outboxcdc.cli.tail.TailCommand;
+import io.outboxcdc.cli.up.UpCommand;
+import io.outboxcdc.cli.verify.VerifyCommand;
 import io.outboxcdc.service.DriverLog;
 import io.outboxcdc.service.PostgresUrl;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -49,7 +49,7 @@ import java.util.regex.Pattern;
             MaintainCommand.class,
             SlotCommand.class,
             CompletionCommand.class,
-HelpCommand.class
+            HelpCommand.class
         })
 public final class Outboxctl {
 
@@ -65,33 +65,33 @@ public final class Outboxctl {
     public static void main(String[] arguments) {
         DriverLog.withholdUrls();
         // Built directly on the streams, so that checkError() reports a closed pipe.
-PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
-PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
-System.exit(execute(commandLine(System.getenv(), Interruption.install()), out, err, arguments));
-}
+        PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
+        PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
+        System.exit(execute(commandLine(System.getenv(), Interruption.install()), out, err, arguments));
+    }
 
-/**
- * Runs one command in the calling thread and returns its exit code. Installs no signal handler and never exits the JVM;
- * interrupt the thread to stop a command. Safe to call concurrently.
- *
- * @param environment used instead of the process environment
- */
-public static int run(Map<String, String> environment, PrintWriter out, PrintWriter err, String... arguments) {
-CommandLine command = commandLine(environment, new Interruption());
-return execute(command.setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF)), out, err, arguments);
-}
+    /**
+     * Runs one command in the calling thread and returns its exit code. Installs no signal handler and never exits the JVM;
+     * interrupt the thread to stop a command. Safe to call concurrently.
+     *
+     * @param environment used instead of the process environment
+     */
+    public static int run(Map<String, String> environment, PrintWriter out, PrintWriter err, String... arguments) {
+        CommandLine command = commandLine(environment, new Interruption());
+        return execute(command.setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF)), out, err, arguments);
+    }
 
-private static int execute(CommandLine command, PrintWriter out, PrintWriter err, String[] arguments) {
-try {
-return command.setOut(out).setErr(err).execute(arguments);
-} finally {
-out.flush();
-err.flush();
-}
-}
+    private static int execute(CommandLine command, PrintWriter out, PrintWriter err, String[] arguments) {
+        try {
+            return command.setOut(out).setErr(err).execute(arguments);
+        } finally {
+            out.flush();
+            err.flush();
+        }
+    }
 
-static CommandLine commandLine(Map<String, String> environment, Interruption interruption) {
-return new CommandLine(new Outboxctl(), new Invocation(environment, interruption))
+    static CommandLine commandLine(Map<String, String> environment, Interruption interruption) {
+        return new CommandLine(new Outboxctl(), new Invocation(environment, interruption))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(Outboxctl::explain)
                 .setExecutionExceptionHandler(new ErrorReport(interruption));

@@ -1,11 +1,13 @@
 package io.outboxcdc.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Map;
-import java.io.PrintWriter;
 import org.junit.jupiter.api.Test;
-import java.io.StringWriter;
+
 import java.io.BufferedWriter;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 class OutboxctlTest {
     @Test
@@ -15,6 +17,7 @@ class OutboxctlTest {
 
         assertThat(Outboxctl.run(Map.of(), out, out, "completion")).isZero();
 
-        assertThat(script.toString()).contains("_picocli_outboxctl_slot_drop", "--accept-loss", "complete -F _complete_outboxctl");
+        assertThat(script.toString())
+                .contains("_picocli_outboxctl_slot_drop", "--accept-loss", "complete -F _complete_outboxctl");
     }
 }

@@ -1,6 +1,5 @@
 package io.outboxcdc.cli;
 
-import java.util.Map;
 import io.outboxcdc.cli.console.Interruption;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -9,6 +8,7 @@ import picocli.CommandLine;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -94,7 +94,8 @@ class StackArgumentsTest {
     void contradictionsAreUsageErrorsThatNameTheOption(Case wrong) {
         System.setProperty("outbox.home", "..");
         StringWriter errors = new StringWriter();
-        CommandLine command = Outboxctl.commandLine(Map.of(), new Interruption()).setErr(new PrintWriter(errors));
+        CommandLine command =
+                Outboxctl.commandLine(Map.of(), new Interruption()).setErr(new PrintWriter(errors));
 
         int exitCode = command.execute(wrong.arguments().toArray(String[]::new));
 

@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.arguments;
 
-import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.console.Invocation;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.monitor.read.ConnectReader;
 import io.outboxcdc.monitor.read.ConnectTarget;
 import io.outboxcdc.stack.ConnectRest;
@@ -42,7 +42,7 @@ public final class ConnectArgument {
         return connectUrl != null;
     }
 
-    /** @throws ParameterException when none was given, or something else */
+    /** Throws {@link ParameterException} when none was given, or something else */
     public URI url() {
         if (connectUrl == null || connectUrl.getHost() == null) {
             throw UsageError.of(
@@ -81,6 +81,7 @@ public final class ConnectArgument {
                 : new ConnectRest(
                         url(),
                         connectUser,
-                        Optional.ofNullable(Invocation.environment(command).get(PASSWORD)).orElse(""));
+                        Optional.ofNullable(Invocation.environment(command).get(PASSWORD))
+                                .orElse(""));
     }
 }

@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.arguments;
 
-import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.console.Invocation;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackException;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ public final class DatabaseArgument {
             })
     private String jdbcUrl = "";
 
-    /** @throws ParameterException when the URL cannot be used */
+    /** Throws {@link ParameterException} when the URL cannot be used */
     public PostgresAddress address() {
         return address(command, jdbcUrl);
     }

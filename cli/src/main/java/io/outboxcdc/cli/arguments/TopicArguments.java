@@ -31,7 +31,7 @@ public final class TopicArguments {
             description = "The topic of dead letters (default: ${DEFAULT-VALUE}).")
     private String deadLetterTopic = "";
 
-    /** @throws ParameterException when {@code --topics} is no regular expression */
+    /** Throws {@link ParameterException} when {@code --topics} is no regular expression */
     public EventTopics topics() {
         try {
             return new EventTopics(Pattern.compile(topics), deadLetterTopic);

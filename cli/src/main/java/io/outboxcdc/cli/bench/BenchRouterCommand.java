@@ -1,12 +1,12 @@
 package io.outboxcdc.cli.bench;
 
-import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.bench.BenchmarkException;
 import io.outboxcdc.bench.CaseResult;
 import io.outboxcdc.bench.ComparisonReport;
 import io.outboxcdc.bench.Effort;
 import io.outboxcdc.bench.RouterCase;
 import io.outboxcdc.bench.RouterComparison;
+import io.outboxcdc.cli.console.CommandFailure;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;

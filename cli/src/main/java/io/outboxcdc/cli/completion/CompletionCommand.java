@@ -1,10 +1,14 @@
 package io.outboxcdc.cli.completion;
 
-import picocli.CommandLine.Command;
 import picocli.AutoComplete;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** Prints the shell completion script. */
-@Command(name = "completion", description = {"Prints a completion script for bash and zsh.", "Load it with: source <(outboxctl completion)"})
+@Command(
+        name = "completion",
+        description = {"Prints a completion script for bash and zsh.", "Load it with: source <(outboxctl completion)"})
 public final class CompletionCommand implements Runnable {
     @Spec
     private CommandSpec command = CommandSpec.create();

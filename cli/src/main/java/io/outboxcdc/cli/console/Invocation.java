@@ -1,11 +1,13 @@
 package io.outboxcdc.cli.console;
 
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.IFactory;
+import picocli.CommandLine.Model.CommandSpec;
+
+import java.lang.reflect.Constructor;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.IFactory;
-import java.lang.reflect.Constructor;
 
 /** The environment and the interruption of one run. Also creates the commands, which may take the interruption in their constructor. */
 public final class Invocation implements IFactory {

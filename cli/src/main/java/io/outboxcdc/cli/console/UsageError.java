@@ -9,7 +9,7 @@ public final class UsageError {
 
     private UsageError() {}
 
-    /** @param command the one that has the mixin; picocli sets it */
+    /** A usage error of {@code command}, which picocli injects into a mixin. */
     public static ParameterException of(@Nullable CommandSpec command, String message) {
         if (command == null) {
             throw new IllegalStateException("Used outside of a command line.");

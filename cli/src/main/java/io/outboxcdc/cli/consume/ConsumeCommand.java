@@ -1,12 +1,12 @@
 package io.outboxcdc.cli.consume;
 
-import io.outboxcdc.cli.local.PipelineStart;
-import io.outboxcdc.cli.arguments.KafkaArguments;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.console.Interruption;
-import io.outboxcdc.cli.console.CommandFailure;
 import com.zaxxer.hikari.HikariDataSource;
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.demo.CustomerCounts;
+import io.outboxcdc.cli.local.PipelineStart;
 import io.outboxcdc.cli.topics.TopicReading;
 import io.outboxcdc.client.inbox.InboxConsumer;
 import io.outboxcdc.client.inbox.InboxConsumerBuilder;

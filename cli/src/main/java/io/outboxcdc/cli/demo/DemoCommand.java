@@ -1,11 +1,11 @@
 package io.outboxcdc.cli.demo;
 
+import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.local.ConsoleProgress;
 import io.outboxcdc.cli.local.PipelineStart;
 import io.outboxcdc.cli.local.StackArguments;
-import io.outboxcdc.cli.arguments.KafkaArguments;
-import io.outboxcdc.cli.console.Interruption;
-import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import org.jspecify.annotations.Nullable;

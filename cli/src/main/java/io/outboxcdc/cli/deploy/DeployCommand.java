@@ -1,9 +1,9 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.cli.arguments.ConnectArgument;
+import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.JdbcUrlText;
 import io.outboxcdc.cli.arguments.KafkaArguments;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.deploy.Deployment.Review;
 import io.outboxcdc.stack.PostgresAddress;

@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.local;
 
-import io.outboxcdc.cli.arguments.JdbcUrlText;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.JdbcUrlText;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.PostgresAddress;

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.arguments.ConnectArgument;
-import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.slot.Situation.Reader;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.Reading;

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.TimeText;
 import io.outboxcdc.cli.arguments.TopicArguments;
-import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.verify.Arrivals;
 import io.outboxcdc.cli.verify.VerifyProgress;

@@ -1,10 +1,10 @@
 package io.outboxcdc.cli.tail;
 
-import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.console.Interruption;
-import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.arguments.TopicArguments;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.Interruption;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.demo.ArrivedEvent;
 import io.outboxcdc.cli.demo.EventReader;
 import io.outboxcdc.cli.demo.LiveTable;

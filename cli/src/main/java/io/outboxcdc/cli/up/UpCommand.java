@@ -1,10 +1,10 @@
 package io.outboxcdc.cli.up;
 
+import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.local.ConsoleProgress;
 import io.outboxcdc.cli.local.LocalMonitor;
 import io.outboxcdc.cli.local.PipelineStart;
 import io.outboxcdc.cli.local.StackArguments;
-import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;

@@ -2,8 +2,8 @@ package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.cli.arguments.JdbcUrlText;
 import io.outboxcdc.cli.arguments.TimeText;
-import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.console.Invocation;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.topics.EventTopics;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;

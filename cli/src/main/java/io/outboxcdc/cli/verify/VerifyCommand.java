@@ -1,9 +1,9 @@
 package io.outboxcdc.cli.verify;
 
-import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.arguments.KafkaArguments;
-import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.arguments.TopicArguments;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.client.ledger.Finding;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -1,7 +1,6 @@
 package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.cli.Outboxctl;
-import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +28,8 @@ class VerifyCommandTest {
         StringWriter told = new StringWriter();
         PrintWriter console = new PrintWriter(told);
 
-        int exitCode = Outboxctl.run(Map.of(), console, console, "verify", "--jdbc-url", url, "--bootstrap-servers", "127.0.0.1:1");
+        int exitCode = Outboxctl.run(
+                Map.of(), console, console, "verify", "--jdbc-url", url, "--bootstrap-servers", "127.0.0.1:1");
 
         assertThat(exitCode).isNotZero();
         assertThat(told.toString()).contains("--jdbc-url").doesNotContain("hunter2");
@@ -41,7 +42,10 @@ class VerifyCommandTest {
         Path json = Files.writeString(folder.resolve("verify.json"), "{\"verdict\": \"clean\"}");
         PrintWriter console = new PrintWriter(new StringWriter());
 
-        int exitCode = Outboxctl.run(Map.of(), console, console, 
+        int exitCode = Outboxctl.run(
+                Map.of(),
+                console,
+                console,
                 "verify",
                 "--jdbc-url",
                 "jdbc:postgresql://db/shop",
