@@ -1,5 +1,8 @@
 package io.outboxcdc.router;
 
+import io.outboxcdc.router.internal.offset.LsnTally;
+import io.outboxcdc.router.internal.offset.ResumePoint;
+import io.outboxcdc.router.internal.offset.SourceOffset;
 import io.debezium.config.CommonConnectorConfig;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.connector.postgresql.PostgresConnectorTask;

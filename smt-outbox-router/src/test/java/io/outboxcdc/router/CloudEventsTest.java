@@ -5,6 +5,8 @@ import io.cloudevents.SpecVersion;
 import io.cloudevents.kafka.KafkaMessageFactory;
 import io.debezium.data.Xml;
 import io.debezium.time.ZonedTimestamp;
+import io.outboxcdc.router.internal.header.HeaderNames;
+import io.outboxcdc.router.internal.route.DeadLetterReason;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.SourceRecord;

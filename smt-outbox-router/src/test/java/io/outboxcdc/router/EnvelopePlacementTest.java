@@ -1,6 +1,8 @@
 package io.outboxcdc.router;
 
 import io.debezium.data.Json;
+import io.outboxcdc.router.internal.route.DeadLetterReason;
+import io.outboxcdc.router.internal.route.PayloadEnvelope;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;

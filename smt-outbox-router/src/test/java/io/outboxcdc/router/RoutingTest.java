@@ -1,5 +1,8 @@
 package io.outboxcdc.router;
 
+import io.outboxcdc.router.internal.header.HeaderNames;
+import io.outboxcdc.router.internal.route.DeadLetterReason;
+import io.outboxcdc.router.internal.topic.Topics;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;

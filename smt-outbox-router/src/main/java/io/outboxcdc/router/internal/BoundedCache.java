@@ -1,0 +1,47 @@
+package io.outboxcdc.router.internal;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * Remembers what was worked out for a key. Starts afresh when it is full: what it holds is few and cheap to work out
+ * again, and forgetting all needs no book-keeping on the way of each record. Thread-safe; threads that meet at a new key
+ * may each work it out.
+ */
+public final class BoundedCache<K, V> {
+
+    private final int limit;
+    private final Map<K, V> entries = new ConcurrentHashMap<>();
+
+    public BoundedCache(int limit) {
+        this.limit = limit;
+    }
+
+    public V get(K key, Function<? super K, ? extends V> compute) {
+        V known = find(key);
+        if (known != null) {
+            return known;
+        }
+        V computed = compute.apply(key);
+        put(key, computed);
+        return computed;
+    }
+
+    public @Nullable V find(K key) {
+        return entries.get(key);
+    }
+
+    public void put(K key, V value) {
+        if (entries.size() >= limit) {
+            entries.clear();
+        }
+        entries.put(key, value);
+    }
+
+    public int size() {
+        return entries.size();
+    }
+}

@@ -1,0 +1,10 @@
+package io.outboxcdc.router.internal.header;
+
+import org.apache.kafka.connect.data.Schema;
+
+/** A header that a row asks for. */
+public record EventHeader(String name, String text) {
+
+    /** The schema of every text that the router writes itself. */
+    public static final Schema TEXT = Schema.STRING_SCHEMA;
+}

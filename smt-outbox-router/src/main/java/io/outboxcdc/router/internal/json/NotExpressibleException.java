@@ -1,0 +1,18 @@
+package io.outboxcdc.router.internal.json;
+
+/** A document that no Connect schema expresses exactly. The message is a sentence's part that names no value. */
+public final class NotExpressibleException extends Exception {
+
+    private static final long serialVersionUID = 1L;
+
+    private final String why;
+
+    NotExpressibleException(String why) {
+        super(why, null, false, false);
+        this.why = why;
+    }
+
+    public String why() {
+        return why;
+    }
+}

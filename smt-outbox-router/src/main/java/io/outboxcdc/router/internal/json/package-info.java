@@ -1,0 +1,5 @@
+/** Converts between JSON text and Connect data. Internal: may change in any release. */
+@NullMarked
+package io.outboxcdc.router.internal.json;
+
+import org.jspecify.annotations.NullMarked;

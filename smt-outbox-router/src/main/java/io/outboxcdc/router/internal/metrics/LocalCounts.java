@@ -1,0 +1,67 @@
+package io.outboxcdc.router.internal.metrics;
+
+import io.outboxcdc.router.internal.decode.DropRule;
+import io.outboxcdc.router.internal.route.DeadLetterReason;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+
+/** What the router has done since its task started. Thread-safe and quick: each record comes by. */
+public final class LocalCounts {
+
+    public final LongAdder published = new LongAdder();
+    private final Map<DeadLetterReason, LongAdder> deadLetters = adders(DeadLetterReason.class);
+    private final Map<DropRule, LongAdder> dropped = adders(DropRule.class);
+    public final LongAdder headerCollisions = new LongAdder();
+    public final LongAdder invalidTraces = new LongAdder();
+    public final LongAdder replacedTimes = new LongAdder();
+
+    public void published() {
+        published.increment();
+    }
+
+    public void deadLetter(DeadLetterReason reason) {
+        adder(deadLetters, reason).increment();
+    }
+
+    public void dropped(DropRule rule) {
+        adder(dropped, rule).increment();
+    }
+
+    /** Headers of one row that were left out, since their names are empty, reserved or taken. */
+    public void headerCollisions(int headers) {
+        headerCollisions.add(headers);
+    }
+
+    /** A trace that breaks the rules of W3C Trace Context and does not travel on. */
+    public void invalidTrace() {
+        invalidTraces.increment();
+    }
+
+    /** A time column that Kafka would refuse, replaced by the time of the change. */
+    public void replacedTime() {
+        replacedTimes.increment();
+    }
+
+    public long countOf(DeadLetterReason reason) {
+        return adder(deadLetters, reason).sum();
+    }
+
+    public long countOf(DropRule rule) {
+        return adder(dropped, rule).sum();
+    }
+
+    private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> keys) {
+        Map<E, LongAdder> adders = new EnumMap<>(keys);
+        for (E key : keys.getEnumConstants()) {
+            adders.put(key, new LongAdder());
+        }
+        return adders;
+    }
+
+    private static <E extends Enum<E>> LongAdder adder(Map<E, LongAdder> adders, E key) {
+        return Objects.requireNonNull(adders.get(key));
+    }
+}

@@ -1,0 +1,91 @@
+package io.outboxcdc.router.internal.offset;
+
+import org.apache.kafka.connect.source.SourceRecord;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import static io.outboxcdc.router.internal.offset.SourceOffset.COMMIT;
+import static io.outboxcdc.router.internal.offset.SourceOffset.COMMIT_TIME;
+import static io.outboxcdc.router.internal.offset.SourceOffset.LSN;
+import static io.outboxcdc.router.internal.offset.SourceOffset.PROCESSED;
+import static io.outboxcdc.router.internal.offset.SourceOffset.ROWS;
+import static io.outboxcdc.router.internal.offset.SourceOffset.TRANSACTION;
+import static io.outboxcdc.router.internal.offset.SourceOffset.TYPE;
+import static io.outboxcdc.router.internal.offset.SourceOffset.number;
+
+/**
+ * Where a connector goes on. PostgreSQL sends whole transactions in the order of their commits, so from the end of the last commit it
+ * sends all that was not delivered, and of what was delivered only the first part of one transaction. A record is left out only
+ * where its own offset shows that it is of this part; whatever is in doubt is delivered. Pure.
+ *
+ * @param stored the offset of the last record that was delivered
+ */
+public record ResumePoint(Map<String, ?> stored) {
+
+    /** Empty where nothing was read from the stream yet, or a snapshot has to go on. */
+    public static Optional<ResumePoint> of(Map<String, ?> stored) {
+        return stored.get(PROCESSED) == null || SourceOffset.isOfSnapshot(stored)
+                ? Optional.empty()
+                : Optional.of(new ResumePoint(stored));
+    }
+
+    /** The offset that Debezium is to start from. Before the first commit none lies between the slot and the last message. */
+    public Map<String, ?> lastCommit() {
+        long commit = number(stored, stored.get(COMMIT) == null ? PROCESSED : COMMIT);
+        Map<String, Object> offset = new HashMap<>(stored);
+        offset.keySet().removeAll(List.of(PROCESSED, ROWS, TYPE));
+        offset.put(LSN, commit);
+        offset.put(COMMIT, commit);
+        return offset;
+    }
+
+    /** No record that is left takes the stored offset back, not a heartbeat either: the next restart would repeat events. */
+    public List<SourceRecord> undelivered(List<SourceRecord> records) {
+        List<SourceRecord> undelivered = new ArrayList<>(records.size());
+        for (SourceRecord record : records) {
+            Map<String, ?> offset = record.sourceOffset();
+            if (offset == null || !isBehind(offset) || SourceOffset.isOfSnapshot(offset)) {
+                undelivered.add(record);
+            } else if (offset.get(PROCESSED) == null) {
+                undelivered.add(SourceOffset.replaced(record, stored));
+            }
+        }
+        return undelivered;
+    }
+
+    private boolean isBehind(Map<String, ?> offset) {
+        return offset.get(PROCESSED) == null || (isOfSameTransaction(offset) && wasRead(offset));
+    }
+
+    /** Within a transaction the LSNs do not fall; one of them has at most one message, and the rows of one WAL record. */
+    private boolean wasRead(Map<String, ?> offset) {
+        if (isBegin(offset) || isBegin(stored)) {
+            return isBegin(offset);
+        }
+        if (number(offset, LSN) != number(stored, LSN)) {
+            return number(offset, LSN) < number(stored, LSN);
+        }
+        if (SourceOffset.isOfMessage(offset)) {
+            return SourceOffset.isOfMessage(stored) || stored.containsKey(SourceOffset.MESSAGE_BEFORE);
+        }
+        return SourceOffset.isOfRow(offset)
+                && number(offset, ROWS)
+                        <= number(stored, SourceOffset.isOfRow(stored) ? ROWS : SourceOffset.ROWS_BEFORE);
+    }
+
+    private static boolean isBegin(Map<String, ?> offset) {
+        return "BEGIN".equals(offset.get(TYPE));
+    }
+
+    /** The number alone comes again in a database that was restored. */
+    private boolean isOfSameTransaction(Map<String, ?> offset) {
+        long transaction = number(stored, TRANSACTION);
+        return transaction != 0
+                && number(offset, TRANSACTION) == transaction
+                && number(offset, COMMIT_TIME) == number(stored, COMMIT_TIME);
+    }
+}

@@ -1,0 +1,5 @@
+/** Turns an outbox row into an event or a dead letter. Internal: may change in any release. */
+@NullMarked
+package io.outboxcdc.router.internal.route;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Maps aggregate types to topics that Kafka accepts. Internal: may change in any release. */
+@NullMarked
+package io.outboxcdc.router.internal.topic;
+
+import org.jspecify.annotations.NullMarked;
