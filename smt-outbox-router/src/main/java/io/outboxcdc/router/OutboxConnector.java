@@ -21,6 +21,12 @@ public final class OutboxConnector extends PostgresConnector {
     public OutboxConnector() {}
 
     @Override
+    public void start(Map<String, String> settings) {
+        DebeziumSupport.require();
+        super.start(settings);
+    }
+
+    @Override
     public Class<? extends Task> taskClass() {
         return OutboxConnectorTask.class;
     }

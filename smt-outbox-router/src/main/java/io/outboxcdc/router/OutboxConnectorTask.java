@@ -1,8 +1,5 @@
 package io.outboxcdc.router;
 
-import io.outboxcdc.router.internal.offset.LsnTally;
-import io.outboxcdc.router.internal.offset.ResumePoint;
-import io.outboxcdc.router.internal.offset.SourceOffset;
 import io.debezium.config.CommonConnectorConfig;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.connector.postgresql.PostgresConnectorTask;
@@ -12,6 +9,9 @@ import io.debezium.function.LogPositionValidator;
 import io.debezium.pipeline.spi.Offsets;
 import io.debezium.schema.DatabaseSchema;
 import io.debezium.spi.snapshot.Snapshotter;
+import io.outboxcdc.router.internal.offset.LsnTally;
+import io.outboxcdc.router.internal.offset.ResumePoint;
+import io.outboxcdc.router.internal.offset.SourceOffset;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +31,10 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private volatile LsnTally tally = new LsnTally();
 
     /** Made by Connect. */
-    public OutboxConnectorTask() {}
+    public OutboxConnectorTask() {
+        // Connect starts a task from its stored configuration even when the connector has failed.
+        DebeziumSupport.require();
+    }
 
     /**
      * Debezium calls this at each start, also at those that it makes by itself after an error, and before it reads. Its own check
