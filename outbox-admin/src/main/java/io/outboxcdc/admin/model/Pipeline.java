@@ -1,0 +1,171 @@
+package io.outboxcdc.admin.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+/**
+ * A pipeline, derived from its connector's configuration with the defaults and rules of Debezium and the routers. A name is
+ * empty when a config provider supplies it.
+ */
+public record Pipeline(ConnectorSettings settings, List<Router> routers) {
+
+    public static final String TABLES = "table.include.list";
+    private static final Pattern LITERAL_TABLE = Pattern.compile("\\^?([\\w-]+)(?:\\\\?\\.|\\[\\.])([\\w-]+)\\$?");
+
+    public static Pipeline of(Map<String, String> config) {
+        ConnectorSettings settings = new ConnectorSettings(config);
+        List<Router> routers = new ArrayList<>();
+        for (String alias : settings.list("transforms")) {
+            ConnectorSettings options = settings.under("transforms." + alias + ".");
+            String type = options.plugin("type");
+            if (type.equals("OutboxRouter") || type.equals("EventRouter")) {
+                routers.add(new Router(alias, type.equals("EventRouter"), options));
+            }
+        }
+        return new Pipeline(settings, List.copyOf(routers));
+    }
+
+    public Optional<String> slot() {
+        return settings.resolved("slot.name", "debezium");
+    }
+
+    /** Also empty for decoding plugins other than pgoutput, which use no publication. */
+    public Optional<String> publication() {
+        return settings.resolved("publication.name", "dbz_publication")
+                .filter(name -> settings.keyword("plugin.name", "decoderbufs").equals("pgoutput"));
+    }
+
+    public String publicationAutocreateMode() {
+        return settings.keyword("publication.autocreate.mode", "all_tables");
+    }
+
+    /** Whether a connector without a stored offset first reads the existing rows. */
+    public boolean takesSnapshot() {
+        return !Set.of("no_data", "never").contains(settings.keyword("snapshot.mode", "initial"));
+    }
+
+    /** {@code host:port/database} as configured, with references left in place. */
+    public String database() {
+        return settings.text("database.hostname").orElse("") + ":"
+                + settings.text("database.port").orElse("5432") + "/"
+                + settings.text("database.dbname").orElse("");
+    }
+
+    public Optional<String> topicPrefix() {
+        return settings.resolved("topic.prefix", "").filter(prefix -> !prefix.isEmpty());
+    }
+
+    public boolean sendsHeartbeats() {
+        return settings.isReference("heartbeat.interval.ms")
+                || settings.number("heartbeat.interval.ms").orElse(0L) > 0;
+    }
+
+    /** The topic that heartbeats go to if they are enabled. */
+    public Optional<String> heartbeatTopic() {
+        if (settings.text("topic.heartbeat.name").isPresent()) {
+            return settings.resolved("topic.heartbeat.name", "");
+        }
+        return settings.resolved("topic.heartbeat.prefix", "__debezium-heartbeat")
+                .flatMap(heartbeat -> topicPrefix().map(prefix -> heartbeat + delimiter() + prefix));
+    }
+
+    public List<String> deadLetterTopics() {
+        return routers.stream()
+                .flatMap(router -> router.deadLetterTopic().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** False for every topic where {@link Router#eventTopics()} is empty. */
+    public boolean isEventTopic(String topic) {
+        return !deadLetterTopics().contains(topic)
+                && !heartbeatTopic().equals(Optional.of(topic))
+                && routers.stream()
+                        .flatMap(router -> router.eventTopics().stream())
+                        .anyMatch(topics -> topics.matcher(topic).matches());
+    }
+
+    public boolean requiresExactlyOnce() {
+        return settings.keyword("exactly.once.support", "requested").equals("required");
+    }
+
+    /** The converter of a record's {@code key}, {@code value} or {@code header}. */
+    public ConverterKind converter(String part) {
+        return ConverterKind.of(settings.plugin(part + ".converter"));
+    }
+
+    /** The setting that keeps the connector from capturing the table. */
+    public Optional<String> excludedBy(TableId table) {
+        return settings.excludedBy("table", table.toString()).or(() -> settings.excludedBy("schema", table.schema()));
+    }
+
+    /** The setting that removes the column before the router sees it. */
+    public Optional<String> excludedBy(TableId table, String column) {
+        return settings.excludedBy("column", table + "." + column);
+    }
+
+    /** The first router that accepts the table's changes, whether or not the connector captures them. */
+    public Optional<Router> routerOf(TableId table) {
+        return routers.stream()
+                .filter(router -> router.stock()
+                        || router.options().matches(TABLES, table.toString()).orElse(true))
+                .filter(router -> passesPredicate(router, table))
+                .findFirst();
+    }
+
+    /** Whether the table's rows are captured and routed, provided that the publication includes it. */
+    public boolean isOutbox(TableId table) {
+        return excludedBy(table).isEmpty() && routerOf(table).isPresent();
+    }
+
+    /** Whether an include list selects the table as an outbox. Without such a list only the publication selects tables. */
+    public boolean selects(TableId table) {
+        return isOutbox(table)
+                && routerOf(table)
+                        .flatMap(router -> includeList(router).matches(TABLES, table.toString()))
+                        .orElse(false);
+    }
+
+    /** The outbox tables that the include lists spell out. Patterns, and the exact case of a name, need the catalog. */
+    public List<TableId> namedTables() {
+        return routers.stream()
+                .flatMap(router -> includeList(router).patterns(TABLES).stream())
+                .map(LITERAL_TABLE::matcher)
+                .filter(Matcher::matches)
+                .map(name -> new TableId(name.group(1), name.group(2)))
+                .filter(table -> routerOf(table).isPresent())
+                .distinct()
+                .toList();
+    }
+
+    private ConnectorSettings includeList(Router router) {
+        return !router.stock() && router.options().text(TABLES).isPresent() ? router.options() : settings;
+    }
+
+    /** Only {@code TopicNameMatches} depends on the table; other predicates are assumed to pass. */
+    private boolean passesPredicate(Router router, TableId table) {
+        ConnectorSettings predicate = settings.under(
+                "predicates." + router.options().text("predicate").orElse("") + ".");
+        if (!predicate.plugin("type").equals("TopicNameMatches")
+                || topicPrefix().isEmpty()) {
+            return true;
+        }
+        String topic = String.join(delimiter(), topicPrefix().get(), table.schema(), table.name())
+                .replaceAll("[^\\w.-]", "_");
+        try {
+            return topic.matches(predicate.text("pattern").orElse(""))
+                    != router.options().flag("negate", false);
+        } catch (PatternSyntaxException referenceOrInvalid) {
+            return true;
+        }
+    }
+
+    private String delimiter() {
+        return settings.text("topic.delimiter").orElse(".");
+    }
+}
