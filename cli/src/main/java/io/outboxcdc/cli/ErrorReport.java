@@ -1,5 +1,6 @@
 package io.outboxcdc.cli;
 
+import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.stack.StackException;
@@ -22,7 +23,9 @@ final class ErrorReport implements IExecutionExceptionHandler {
             command.getErr().println("outboxctl: interrupted.");
             return Interruption.EXIT_CODE;
         }
-        if (failure instanceof StackException || failure instanceof CommandFailure) {
+        if (failure instanceof StackException
+                || failure instanceof CommandFailure
+                || failure instanceof ConnectRestException) {
             command.getErr().println("outboxctl: " + failure.getMessage());
         } else {
             // Not foreseen, so the trace is what a report needs.

@@ -206,8 +206,8 @@ class ModuleArrowsTest {
                 .that()
                 .resideInAPackage("io.outboxcdc.monitor.core..")
                 .should()
-                .onlyDependOnClassesThat(
-                        resideInAnyPackage("io.outboxcdc.monitor.core..", "java..", "org.jspecify.annotations.."));
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                        "io.outboxcdc.monitor.core..", "io.outboxcdc.admin..", "java..", "org.jspecify.annotations.."));
 
         rule.check(OURS);
     }

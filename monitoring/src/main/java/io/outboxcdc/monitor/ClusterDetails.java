@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.Reading;
-import io.outboxcdc.monitor.core.TaskFailure;
 import io.outboxcdc.monitor.core.Words;
 import io.outboxcdc.monitor.metric.Metric;
 import io.outboxcdc.monitor.sample.Snapshot;

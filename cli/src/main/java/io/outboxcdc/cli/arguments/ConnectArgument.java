@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.arguments;
 
+import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.monitor.read.ConnectReader;
@@ -72,6 +73,14 @@ public final class ConnectArgument {
                         Map.of(),
                         List.of()),
                 PATIENCE);
+    }
+
+    public ConnectClient client() {
+        return new ConnectClient(
+                url(),
+                Optional.ofNullable(connectUser),
+                Optional.ofNullable(Invocation.environment(command).get(PASSWORD)),
+                ConnectClient.CHANGE_TIMEOUT);
     }
 
     /** Changes connectors. */

@@ -5,7 +5,6 @@ import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.Reading;
 import io.outboxcdc.monitor.core.SettingRules;
 import io.outboxcdc.monitor.core.StoredOffset;
-import io.outboxcdc.monitor.core.TaskFailure;
 import io.outboxcdc.monitor.read.ConnectReader;
 import io.outboxcdc.stack.ConfigCheck;
 import io.outboxcdc.stack.ConnectRest;
@@ -186,11 +185,11 @@ public final class Deployment {
 
     /** The root cause and what to do, in one line: the trace is in the status, and can hold pieces of records. */
     private String explain(StackException failure) {
-        Optional<String> cause =
-                existing().flatMap(ConnectorFacts::firstFailure).map(TaskFailure::cause);
-        return cause.map(found -> "connector " + name + " is deployed and has failed: " + found + ". To do: "
-                        + FailureAdvice.of(
-                                found, "mend it and run this again; the trace is in /connectors/" + name + "/status."))
+        return existing()
+                .flatMap(ConnectorFacts::firstFailure)
+                .map(found -> "connector " + name + " is deployed and has failed: " + found.cause() + ". To do: "
+                        + found.fix()
+                                .orElse("fix it and run this again; the trace is in /connectors/" + name + "/status."))
                 .orElseGet(() ->
                         String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));
     }

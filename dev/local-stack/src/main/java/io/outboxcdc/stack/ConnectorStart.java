@@ -1,5 +1,7 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.admin.connect.Poll;
+
 import java.time.Duration;
 import java.util.Optional;
 

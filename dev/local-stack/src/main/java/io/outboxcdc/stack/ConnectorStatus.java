@@ -1,6 +1,9 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.admin.connect.TaskFailure;
+
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * What Connect says of a connector. It says {@code RUNNING} for a while after a task, or the whole worker, has died.
@@ -27,15 +30,41 @@ public record ConnectorStatus(String name, String state, String worker, String t
 
     /** Whether the connector or one of its tasks is {@code FAILED}; Connect leaves it so. */
     public boolean hasFailed() {
-        return TaskFailure.isIn(this);
+        return state.equals("FAILED")
+                || tasks.stream().anyMatch(task -> task.state().equals("FAILED"));
     }
 
     /**
      * A failed task stays failed: whoever waits for what it should bring need not wait any longer.
      *
-     * @throws StackException when the connector or a task has failed; the message has each root cause and trace
+     * @throws StackException when the connector or a task has failed; the message has the redacted causes
      */
     public void throwIfFailed() {
-        TaskFailure.throwIfFailed(this);
+        if (hasFailed()) {
+            throw new StackException(failure("Connector " + name, state, trace)
+                    + tasks.stream()
+                            .map(task -> failure(
+                                    "Task %d of connector %s".formatted(task.id(), name), task.state(), task.trace()))
+                            .collect(Collectors.joining()));
+        }
+    }
+
+    String states() {
+        return "connector " + state + (tasks.isEmpty() ? ", no task" : "")
+                + tasks.stream()
+                        .map(task -> ", task " + task.id() + " " + task.state())
+                        .collect(Collectors.joining());
+    }
+
+    private static String failure(String subject, String state, String trace) {
+        if (!state.equals("FAILED")) {
+            return "";
+        }
+        String cause = TaskFailure.of(trace).map(TaskFailure::cause).orElse("no stack trace was given");
+        return "%s failed: %s%n%s"
+                .formatted(
+                        subject,
+                        cause,
+                        String.join("\nCaused by: ", TaskFailure.causes(trace)).indent(2));
     }
 }

@@ -1,5 +1,7 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.admin.connect.Poll;
+
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

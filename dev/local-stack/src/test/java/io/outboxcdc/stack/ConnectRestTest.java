@@ -81,7 +81,7 @@ class ConnectRestTest {
 
         assertThatThrownBy(other::connectors)
                 .isInstanceOf(StackException.class)
-                .hasMessageContaining("it wants a user and a password");
+                .hasMessageContaining("authentication failed");
         assertThat(logins).containsExactly("Basic ZGVwbG95ZXI6c2VjcmV0");
     }
 
@@ -139,6 +139,32 @@ class ConnectRestTest {
     }
 
     @Test
+    void aRedirectOrALoginPageIsNotAnAcceptedChange() {
+        answers.add(new Answer(302, ""));
+        answers.add(new Answer(200, "<html>Sign in</html>"));
+
+        assertThatThrownBy(() -> rest.put("orders", "{}")).hasMessageContaining("HTTP 302");
+        assertThatThrownBy(() -> rest.resume("orders")).hasMessageContaining("not from Kafka Connect");
+    }
+
+    @Test
+    void aRejectedSecretIsRedacted() {
+        answers.add(new Answer(400, "{\"message\": \"Invalid value hush for configuration database.password\"}"));
+
+        assertThatThrownBy(() -> rest.put("orders", "{}"))
+                .hasMessageContaining("database.password")
+                .hasMessageNotContaining("hush");
+    }
+
+    @Test
+    void aWorkerWithoutAHealthEndpointIsReadyWhenItListsConnectors() {
+        answers.addAll(List.of(new Answer(404, ""), new Answer(200, "[]"), new Answer(404, "")));
+
+        assertThat(rest.isReady()).isTrue();
+        assertThat(rest.isReady()).as("404 for everything, as during startup").isFalse();
+    }
+
+    @Test
     void encodesNames() {
         answers.add(new Answer(404, ""));
 
@@ -153,15 +179,16 @@ class ConnectRestTest {
         assertThat(rest.isReady()).isFalse();
         assertThatThrownBy(rest::connectors)
                 .isInstanceOf(StackException.class)
-                .hasMessageContaining("did not answer GET /connectors")
-                .hasMessageContaining("Is it running there?");
+                .hasMessageContaining("does not answer: connection refused")
+                .hasMessageContaining("127.0.0.1:" + server.getAddress().getPort());
     }
 
     @Test
     void aConfigurationThatIsNotJsonIsRefusedWithoutQuotingIt() {
         assertThatThrownBy(() -> rest.put("orders", "{\"database.password\": secret}"))
                 .isInstanceOf(StackException.class)
-                .hasMessageStartingWith("The configuration is not JSON");
+                .hasMessageStartingWith("The configuration is not JSON")
+                .hasMessageNotContaining("secret");
         assertThatThrownBy(() -> rest.put("orders", "[]")).hasMessage("The configuration is not a JSON object.");
     }
 

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.act;
 
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.Debt;
@@ -11,7 +12,6 @@ import io.outboxcdc.monitor.core.ServerFacts;
 import io.outboxcdc.monitor.core.SlotFacts;
 import io.outboxcdc.monitor.core.SlotState;
 import io.outboxcdc.monitor.core.StoredOffset;
-import io.outboxcdc.monitor.core.TaskFailure;
 import io.outboxcdc.monitor.metric.ActionCounts;
 import io.outboxcdc.monitor.metric.ActionCounts.Outcome;
 import io.outboxcdc.monitor.sample.SlotStatus;
@@ -208,7 +208,7 @@ public final class Actions {
     private static boolean mendable(ConnectorFacts facts) {
         return facts.failedTasks().stream()
                 .flatMap(task -> task.failure().stream())
-                .allMatch(TaskFailure::mendable);
+                .allMatch(TaskFailure::retriable);
     }
 
     private static String cause(ConnectorFacts facts) {

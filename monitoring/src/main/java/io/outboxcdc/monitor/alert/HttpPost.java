@@ -1,10 +1,9 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.monitor.read.WholeAnswer;
+import io.outboxcdc.service.BoundedHttp;
 
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -13,15 +12,12 @@ import java.time.Duration;
 /** Posts JSON. Messages of its errors leave the path of the URL out, since webhooks have their secret in it. */
 final class HttpPost {
 
-    private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(5);
     /** Long, since one that has taken a message and answers later gets it again. */
     private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(30);
 
     private static final int FIRST_REFUSAL = 300;
 
     private final URI url;
-    private final HttpClient client =
-            HttpClient.newBuilder().connectTimeout(CONNECTED_WITHIN).build();
 
     HttpPost(URI url) {
         this.url = url;
@@ -34,7 +30,7 @@ final class HttpPost {
                     .header("Content-Type", "application/json")
                     .POST(BodyPublishers.ofString(body))
                     .build();
-            status = WholeAnswer.of(client, request, BodyHandlers.discarding(), ANSWERED_WITHIN)
+            status = BoundedHttp.send(request, BodyHandlers.discarding(), ANSWERED_WITHIN)
                     .statusCode();
         } catch (IOException | IllegalArgumentException e) {
             // The JDK's client refuses some URLs only when it is asked, and names them whole.

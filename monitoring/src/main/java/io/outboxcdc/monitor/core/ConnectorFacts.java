@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.core;
 
+import io.outboxcdc.admin.connect.TaskFailure;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,13 +1,15 @@
 package io.outboxcdc.monitor.read;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.Reading;
 import io.outboxcdc.monitor.core.StoredOffset;
 
 import java.io.IOException;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -17,10 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
-
-import static io.outboxcdc.monitor.read.ConnectClient.segment;
 
 /** Reads a Connect cluster: all connectors in one request, and the offsets of those that are watched. Not thread-safe. */
 public final class ConnectReader {
@@ -51,13 +50,13 @@ public final class ConnectReader {
     /** Reads this cluster, and waits for each answer as long as {@code bound}. */
     public ConnectReader(ConnectTarget target, Duration bound) {
         this.target = target;
-        this.client = new ConnectClient(target, bound);
+        this.client = new ConnectClient(target.url(), target.user(), target.password(), bound);
     }
 
     /** All connectors by name. */
     public Reading<Map<String, ConnectorFacts>> read() {
         try {
-            JsonNode all = client.get("/connectors?expand=status&expand=info");
+            JsonNode all = client.connectors();
             Map<String, Reading<Optional<StoredOffset>>> offsets = offsets(all);
             Map<String, ConnectorFacts> found = new HashMap<>();
             all.properties()
@@ -68,50 +67,32 @@ public final class ConnectReader {
                                     connector.getValue(),
                                     offsets.getOrDefault(connector.getKey(), Reading.unknown("not watched")))));
             return Reading.known(found);
-        } catch (IOException e) {
+        } catch (ConnectRestException e) {
             return Reading.unknown(String.valueOf(e.getMessage()));
         }
     }
 
     /** Starts the connector's failed parts again. */
     public void restartFailed(String connector) throws IOException {
-        restart(
-                connector,
-                "&onlyFailed=true",
-                task -> task.path("state").asText().equals("FAILED"));
+        change(() -> client.restart(connector, true));
     }
 
     /** Starts the connector and all its tasks again. */
     public void restart(String connector) throws IOException {
-        restart(connector, "", task -> true);
+        change(() -> client.restart(connector, false));
     }
 
-    /**
-     * The request for a whole connector goes through the config topic, which a leader that has stood still cannot write to any more.
-     * That for one task does not; docs/decisions/0035.
-     */
-    private void restart(String connector, String options, Predicate<JsonNode> meant) throws IOException {
-        String path = "/connectors/" + segment(connector);
+    private static void change(Runnable request) throws IOException {
         try {
-            client.request("POST", path + "/restart?includeTasks=true" + options);
-        } catch (ConnectClient.ConfigTopicRefusal refusal) {
-            List<JsonNode> tasks = client.get(path + "/status")
-                    .path("tasks")
-                    .valueStream()
-                    .filter(meant)
-                    .toList();
-            if (tasks.isEmpty()) {
-                throw refusal;
-            }
-            for (JsonNode task : tasks) {
-                client.request("POST", path + "/tasks/" + task.path("id").asInt() + "/restart");
-            }
+            request.run();
+        } catch (ConnectRestException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
     /** Stops the connector; its offsets stay. */
     public void stop(String connector) throws IOException {
-        client.request("PUT", "/connectors/" + segment(connector) + "/stop");
+        change(() -> client.send("PUT", ConnectClient.path(connector) + "/stop"));
     }
 
     private ConnectorFacts facts(String name, JsonNode json, Reading<Optional<StoredOffset>> offset) {
@@ -121,7 +102,7 @@ public final class ConnectReader {
             tasks.add(new ConnectorFacts.Task(
                     task.path("id").asInt(),
                     task.path("state").asText("UNASSIGNED"),
-                    TraceReading.of(task.path("trace").asText(""))));
+                    TaskFailure.of(task.path("trace").asText(""))));
         }
         return new ConnectorFacts(
                 name,
@@ -172,14 +153,14 @@ public final class ConnectReader {
 
     private Reading<Optional<StoredOffset>> offset(String name, String prefix, List<String> silence) {
         try {
-            JsonNode answer = client.get("/connectors/" + segment(name) + "/offsets");
+            JsonNode answer = client.get(ConnectClient.path(name) + "/offsets");
             if (prefix.contains(REFERENCE)) {
                 farthest(answer).ifPresent(found -> prefixes.put(name, found));
             }
             return Reading.known(stored(answer, prefixes.getOrDefault(name, prefix)));
-        } catch (IOException e) {
+        } catch (ConnectRestException e) {
             String why = String.valueOf(e.getMessage());
-            if (e.getCause() instanceof HttpTimeoutException) {
+            if (e.isTimeout()) {
                 silence.add(why);
             }
             return Reading.unknown(why);

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.read;
 
 import io.outboxcdc.monitor.core.Reading;
+import io.outboxcdc.service.ConnectionFailure;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +54,8 @@ final class KeptConnection implements AutoCloseable {
             backoff.succeeded();
             return Reading.known(answer);
         } catch (SQLException e) {
-            lastFailure = NoAnswer.why(e) + (e.getSQLState() == null ? "" : " (SQLSTATE " + e.getSQLState() + ")");
+            lastFailure =
+                    ConnectionFailure.why(e) + (e.getSQLState() == null ? "" : " (SQLSTATE " + e.getSQLState() + ")");
             lastFailure = lastFailure.lines().findFirst().orElse(lastFailure);
             if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 lastFailure += "; the monitor's user needs pg_monitor, and what sql/50_grants.sql gives outbox_monitor";

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.core;
 
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.monitor.core.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.monitor.core.ServerFacts.Holder;
 import io.outboxcdc.monitor.core.ServerFacts.OpenWriter;

@@ -1,43 +1,51 @@
-package io.outboxcdc.monitor.read;
+package io.outboxcdc.admin.connect;
 
-import io.outboxcdc.monitor.core.TaskFailure;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class TraceReadingTest {
+class TaskFailureTest {
 
     private static final String FRAME = "\n\tat org.example.Some.method(Some.java:1)\n";
 
     /** What would break: it is started again and again, and nobody knows what to do. */
     @Test
     void aTopicThatCannotBeMadeSaysWhatToDo() {
-        TaskFailure failure = TraceReading.of(
+        TaskFailure failure = TaskFailure.of(
                         "org.apache.kafka.connect.errors.ConnectException: Error while attempting to"
                                 + " create/find topic(s) 'outbox.event.pay_ment'" + FRAME
                                 + "\nCaused by: org.apache.kafka.common.errors.InvalidTopicException: Topic 'outbox.event.pay_ment'"
                                 + " collides with existing topic: outbox.event.pay.ment" + FRAME)
                 .orElseThrow();
 
-        assertThat(failure.mendable()).isFalse();
+        assertThat(failure.retriable()).isFalse();
         assertThat(failure.cause()).contains("pay.ment", "route.topic.allow.list");
     }
 
     @Test
+    void theCauseOfASuppressedExceptionIsNotTheRootCause() {
+        String trace = "java.net.UnknownHostException: db\n\tSuppressed: a.B\n\tCaused by: java.io.IOException: closed";
+
+        assertThat(cause(trace)).isEqualTo("UnknownHostException: db");
+        assertThat(TaskFailure.of(trace).flatMap(TaskFailure::fix).orElseThrow())
+                .contains("database.hostname");
+    }
+
+    @Test
     void theRootCauseIsShown() {
-        TaskFailure failure = TraceReading.of("org.apache.kafka.connect.errors.ConnectException: Exiting" + FRAME
+        TaskFailure failure = TaskFailure.of("org.apache.kafka.connect.errors.ConnectException: Exiting" + FRAME
                         + "Caused by: org.postgresql.util.PSQLException: Connection refused." + FRAME)
                 .orElseThrow();
 
         assertThat(failure.cause()).isEqualTo("PSQLException: Connection refused.");
-        assertThat(failure.mendable()).isTrue();
+        assertThat(failure.retriable()).isTrue();
     }
 
     @Test
     void theRowThatStoppedAStrictRouterIsNamed() {
-        TaskFailure failure = TraceReading.of("org.apache.kafka.connect.errors.DataException: TOPIC_ILLEGAL: row 42 of"
+        TaskFailure failure = TaskFailure.of("org.apache.kafka.connect.errors.DataException: TOPIC_ILLEGAL: row 42 of"
                         + " table public.outbox, column aggregate_type: not a topic name" + FRAME)
                 .orElseThrow();
 
@@ -50,18 +58,18 @@ class TraceReadingTest {
         String found = "Table public.outbox cannot be read as an outbox: there is no column aggregateid or aggregate_id"
                 + " (table.field.event.key). Columns found: id, agg_id.";
 
-        assertThat(TraceReading.of("org.apache.kafka.connect.errors.DataException: " + found + FRAME))
+        assertThat(TaskFailure.of("org.apache.kafka.connect.errors.DataException: " + found + FRAME))
                 .hasValueSatisfying(failure -> assertThat(failure.cause()).isEqualTo("DataException: " + found));
     }
 
     @Test
     void aMessageThatMayHoldAPieceOfARecordIsNotShown() {
-        TaskFailure failure = TraceReading.of("org.apache.kafka.connect.errors.DataException: Converting failed" + FRAME
+        TaskFailure failure = TaskFailure.of("org.apache.kafka.connect.errors.DataException: Converting failed" + FRAME
                         + "Caused by: com.fasterxml.jackson.core.JsonParseException: Unrecognized token 'hush'" + FRAME)
                 .orElseThrow();
 
         assertThat(failure.cause()).isEqualTo("com.fasterxml.jackson.core.JsonParseException");
-        assertThat(failure.mendable()).isFalse();
+        assertThat(failure.retriable()).isFalse();
     }
 
     @ParameterizedTest
@@ -73,7 +81,7 @@ class TraceReadingTest {
                 "java.io.IOException: sasl.oauthbearer.client.secret = hush"
             })
     void aSecretInAMessageIsNotShown(String trace) {
-        assertThat(TraceReading.of(trace + FRAME).orElseThrow().cause())
+        assertThat(TaskFailure.of(trace + FRAME).orElseThrow().cause())
                 .doesNotContain("hush")
                 .contains("***");
     }
@@ -90,8 +98,8 @@ class TraceReadingTest {
                 "org.postgresql.util.PSQLException: ERROR: can no longer get changes from replication slot",
                 "org.apache.kafka.common.config.ConfigException: Invalid value"
             })
-    void whatComesBackWithEveryStartIsNotMendable(String trace) {
-        assertThat(TraceReading.of(trace).orElseThrow().mendable()).isFalse();
+    void whatComesBackWithEveryStartIsNotRetriable(String trace) {
+        assertThat(TaskFailure.of(trace).orElseThrow().retriable()).isFalse();
     }
 
     @ParameterizedTest
@@ -104,13 +112,13 @@ class TraceReadingTest {
                 "org.postgresql.util.PSQLException: FATAL: terminating connection due to administrator command",
                 "org.apache.kafka.common.errors.ProducerFencedException: fenced"
             })
-    void whatPassesIsMendable(String trace) {
-        assertThat(TraceReading.of(trace).orElseThrow().mendable()).isTrue();
+    void whatPassesIsRetriable(String trace) {
+        assertThat(TaskFailure.of(trace).orElseThrow().retriable()).isTrue();
     }
 
     @Test
     void aTaskThatDidNotFailHasNoFailure() {
-        assertThat(TraceReading.of("")).isEmpty();
+        assertThat(TaskFailure.of("")).isEmpty();
     }
 
     /** The worker was frozen, or the slot dropped. */
@@ -133,12 +141,12 @@ class TraceReadingTest {
     }
 
     private static String cause(String trace) {
-        return TraceReading.of(trace + FRAME).orElseThrow().cause();
+        return TaskFailure.of(trace + FRAME).orElseThrow().cause();
     }
 
     @Test
     void aMissingPublicationIsNamedAlthoughItsExceptionIsOneForEverything() {
-        assertThat(TraceReading.of(
+        assertThat(TaskFailure.of(
                                 "org.apache.kafka.connect.errors.ConnectException: Publication autocreation is disabled,"
                                         + " please create one")
                         .orElseThrow()

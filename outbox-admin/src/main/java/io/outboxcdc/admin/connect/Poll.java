@@ -1,4 +1,4 @@
-package io.outboxcdc.stack;
+package io.outboxcdc.admin.connect;
 
 import dev.failsafe.Failsafe;
 import dev.failsafe.RetryPolicy;
@@ -6,15 +6,18 @@ import dev.failsafe.RetryPolicy;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Asks again and again. */
-final class Poll {
+/** Waits for a condition. */
+public final class Poll {
 
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private Poll() {}
 
-    /** Until the answer is yes, or the time is over; the last answer. What {@code question} throws ends it. */
-    static boolean until(BooleanSupplier question, Duration atMost) {
+    /** Returns whether {@code question} became true in time. An exception from it ends the wait. */
+    public static boolean until(BooleanSupplier question, Duration atMost) {
+        if (atMost.compareTo(PAUSE) <= 0) {
+            return question.getAsBoolean();
+        }
         return Failsafe.with(RetryPolicy.<Boolean>builder()
                         .handleResult(false)
                         .abortOn(Exception.class)

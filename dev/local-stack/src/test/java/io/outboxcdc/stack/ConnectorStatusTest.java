@@ -8,14 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-class TaskFailureTest {
+class ConnectorStatusTest {
 
     private static final String TRACE = """
             a.Outer: it went wrong
             \tat a.Outer.run(Outer.java:1)
             Caused by: a.Middle: halfway
             \tat a.Middle.run(Middle.java:1)
-            Caused by: a.Inner: the slot is in use
+            Caused by: java.io.Inner: the slot is in use
             \tat a.Inner.run(Inner.java:1)
             \t... 3 more
             """;
@@ -25,18 +25,23 @@ class TaskFailureTest {
         ConnectorStatus status = new ConnectorStatus(
                 "orders", "RUNNING", "w", "", List.of(new ConnectorStatus.Task(0, "FAILED", "w", TRACE)));
 
-        assertThatThrownBy(() -> TaskFailure.throwIfFailed(status))
+        assertThatThrownBy(status::throwIfFailed)
                 .isInstanceOf(StackException.class)
                 .hasMessageStartingWith(
-                        "Task 0 of connector orders failed: a.Inner: the slot is in use" + System.lineSeparator())
-                .hasMessageContaining("a.Outer: it went wrong");
+                        "Task 0 of connector orders failed: Inner: the slot is in use" + System.lineSeparator())
+                .hasMessageContaining("a.Outer")
+                .hasMessageNotContaining("halfway");
     }
 
     @Test
     void aTraceWithoutCausesSpeaksForItself() {
-        assertThat(TaskFailure.rootCause("a.Only: no such column\n\tat a.Only.run(Only.java:1)"))
-                .isEqualTo("a.Only: no such column");
-        assertThat(TaskFailure.rootCause("")).isEqualTo("no stack trace was given");
+        assertThatThrownBy(
+                        new ConnectorStatus("c", "FAILED", "w", "java.io.Only: password=hush", List.of())
+                                ::throwIfFailed)
+                .hasMessageStartingWith("Connector c failed: Only: password=***")
+                .hasMessageNotContaining("hush");
+        assertThatThrownBy(new ConnectorStatus("c", "FAILED", "w", "", List.of())::throwIfFailed)
+                .hasMessageContaining("no stack trace was given");
     }
 
     @Test
@@ -44,10 +49,10 @@ class TaskFailureTest {
         ConnectorStatus status = new ConnectorStatus(
                 "orders", "RUNNING", "w", "", List.of(new ConnectorStatus.Task(0, "UNASSIGNED", "w", "")));
 
-        assertThat(TaskFailure.isIn(status)).isFalse();
+        assertThat(status.hasFailed()).isFalse();
         assertThat(status.isRunning()).isFalse();
-        assertThat(TaskFailure.states(status)).isEqualTo("connector RUNNING, task 0 UNASSIGNED");
-        assertThatCode(() -> TaskFailure.throwIfFailed(status)).doesNotThrowAnyException();
+        assertThat(status.states()).isEqualTo("connector RUNNING, task 0 UNASSIGNED");
+        assertThatCode(status::throwIfFailed).doesNotThrowAnyException();
     }
 
     @Test
@@ -55,6 +60,6 @@ class TaskFailureTest {
         ConnectorStatus status = new ConnectorStatus("orders", "RUNNING", "w", "", List.of());
 
         assertThat(status.isRunning()).isFalse();
-        assertThat(TaskFailure.states(status)).isEqualTo("connector RUNNING, no task");
+        assertThat(status.states()).isEqualTo("connector RUNNING, no task");
     }
 }

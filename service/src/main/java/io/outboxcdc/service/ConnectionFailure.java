@@ -1,15 +1,15 @@
-package io.outboxcdc.monitor.read;
+package io.outboxcdc.service;
 
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 
-/** Why nobody answers, in words: clients often say it only in the cause of what they throw. */
-final class NoAnswer {
+/** Describes a failed connection. Clients often give the reason only in the root cause. */
+public final class ConnectionFailure {
 
-    private NoAnswer() {}
+    private ConnectionFailure() {}
 
-    static String why(Exception failure) {
+    public static String why(Exception failure) {
         Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();
@@ -20,6 +20,8 @@ final class NoAnswer {
             last = "there is no host of that name";
         } else if (root instanceof UnknownHostException) {
             last = "there is no host " + last;
+        } else if (failure instanceof ConnectException && last.isEmpty()) {
+            last = "connection refused";
         }
         if (first.isEmpty()) {
             return last.isEmpty() ? root.getClass().getSimpleName() : last;

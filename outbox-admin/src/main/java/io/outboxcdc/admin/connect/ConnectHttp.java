@@ -1,0 +1,135 @@
+package io.outboxcdc.admin.connect;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.failsafe.Failsafe;
+import dev.failsafe.FailsafeException;
+import dev.failsafe.RetryPolicy;
+import io.outboxcdc.service.BoundedHttp;
+import io.outboxcdc.service.ConnectionFailure;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+import static java.net.HttpURLConnection.HTTP_BAD_REQUEST;
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_MULT_CHOICE;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+import static java.net.HttpURLConnection.HTTP_OK;
+import static java.net.HttpURLConnection.HTTP_UNAUTHORIZED;
+import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
+
+/** JSON over HTTP to a Connect worker, with timeouts and retries. Thread-safe. */
+final class ConnectHttp {
+    static final ObjectMapper JSON = new ObjectMapper();
+
+    /** A pooled connection fails once after a worker restart. */
+    private static final RetryPolicy<HttpResponse<String>> STALE_CONNECTION =
+            RetryPolicy.<HttpResponse<String>>builder()
+                    .handle(IOException.class)
+                    .abortOn(List.of(HttpTimeoutException.class, ConnectException.class, InterruptedIOException.class))
+                    .withDelay(Duration.ofMillis(200))
+                    .build();
+
+    private final URI url;
+    private final Optional<String> credentials;
+
+    /** @param credentials {@code user:password} */
+    ConnectHttp(URI url, Optional<String> credentials) {
+        this.url = url;
+        this.credentials =
+                credentials.map(login -> Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Returns the response, which is a missing node if a request other than GET has no response body. */
+    JsonNode send(String method, String path, @Nullable JsonNode body, Duration timeout) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create(url.toString().replaceAll("/+$", "") + path))
+                .header("Content-Type", "application/json")
+                .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body.toString()));
+        credentials.ifPresent(login -> request.header("Authorization", "Basic " + login));
+        HttpResponse<String> response;
+        try {
+            response = Failsafe.with(whileRebalancing(timeout), STALE_CONNECTION)
+                    .get(() -> BoundedHttp.send(request.build(), BodyHandlers.ofString(), timeout));
+        } catch (FailsafeException e) {
+            Exception cause = e.getCause() instanceof Exception inner ? inner : e;
+            throw new ConnectRestException(
+                    "Kafka Connect at " + url + " does not answer: " + ConnectionFailure.why(cause), 0, cause);
+        }
+        JsonNode json = parse(response.body());
+        int status = response.statusCode();
+        if (status >= HTTP_MULT_CHOICE) {
+            throw new ConnectRestException(
+                    "Kafka Connect at %s refused %s %s (HTTP %d): %s"
+                            .formatted(url, method, path, status, reason(status, json)),
+                    status,
+                    null);
+        }
+        if (!json.isContainerNode() && (method.equals("GET") || !response.body().isBlank())) {
+            throw unexpectedResponse(path);
+        }
+        return json;
+    }
+
+    /** A login page must not pass for "no connectors" or for an accepted change. */
+    ConnectRestException unexpectedResponse(String path) {
+        return new ConnectRestException(
+                "The response of %s to %s is not from Kafka Connect. Check the URL and any proxy".formatted(url, path),
+                HTTP_OK,
+                null);
+    }
+
+    /** Connect answers 409 during a rebalance, and also for a name that is taken, which no retry fixes. */
+    private static RetryPolicy<HttpResponse<String>> whileRebalancing(Duration timeout) {
+        return RetryPolicy.<HttpResponse<String>>builder()
+                .handleResultIf(response -> response != null
+                        && response.statusCode() == HTTP_CONFLICT
+                        && !response.body().contains("already exists"))
+                .abortOn(Exception.class)
+                .withBackoff(100, 2_000, ChronoUnit.MILLIS)
+                .withMaxRetries(-1)
+                .withMaxDuration(Duration.ofMillis(Math.max(200, timeout.toMillis() * 3 / 5)))
+                .build();
+    }
+
+    private static String reason(int status, JsonNode body) {
+        String message = body.path("message").asText("");
+        if (status == HTTP_UNAUTHORIZED) {
+            return "authentication failed; check the Connect user and password";
+        }
+        if (!message.isEmpty()) {
+            return TraceRedaction.withoutSecrets(message);
+        }
+        if (status < HTTP_BAD_REQUEST) {
+            return "redirects are not followed; use the URL of the REST API itself";
+        }
+        // Until a worker has read its topics, only its web server answers.
+        return status == HTTP_NOT_FOUND || status == HTTP_UNAVAILABLE
+                ? "the worker is starting, or the URL is wrong"
+                : "no reason given, see the worker's log";
+    }
+
+    private static JsonNode parse(String body) {
+        try {
+            return JSON.readTree(body);
+        } catch (JsonProcessingException e) {
+            return JSON.missingNode();
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.outboxcdc.admin.connect;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Why a connector or task failed.
+ *
+ * @param cause the root cause, without secrets or row data
+ * @param retriable whether a restart can help
+ */
+public record TaskFailure(String cause, boolean retriable) {
+    /** Kafka rejects topics whose names differ only in '.' and '_'. */
+    private static final String COLLISION = "collides with existing topic";
+
+    private static final String COLLISION_FIX = ". All later events are blocked: list the allowed aggregate types in"
+            + " transforms.outbox.route.topic.allow.list and redeploy the connector";
+
+    private static final List<Pattern> PERMANENT = Stream.of(
+                    "RecordTooLargeException",
+                    COLLISION,
+                    "SerializationException",
+                    "SchemaBuilderException",
+                    "org\\.apache\\.kafka\\.connect\\.errors\\.DataException",
+                    // An unresolved name may be a DNS outage.
+                    "ConfigException(?!: No resolvable bootstrap urls)",
+                    "SaslAuthenticationException|AuthorizationException",
+                    "no longer available on the server",
+                    "password authentication failed|SQLSTATE\\(?:? ?28|no pg_hba.conf entry|role .* does not exist"
+                            + "|is not permitted to log in",
+                    "publication .* does not exist",
+                    "replication slot .* does not exist",
+                    "can no longer (?:get changes|access replication slot)",
+                    "This connector was configured to (?:stop|fail)")
+            .map(pattern -> Pattern.compile(pattern, Pattern.CASE_INSENSITIVE))
+            .toList();
+
+    /** By pattern of the cause; the first match wins. */
+    private static final List<Map.Entry<String, String>> FIXES = List.of(
+            Map.entry(
+                    "password authentication failed|no pg_hba.conf entry|role .* (does not exist|is not)",
+                    "Correct database.user and database.password, or the role: sql/10_roles.sql."),
+            Map.entry(
+                    "(?i)publication .*(does not exist|disabled)",
+                    "Apply sql/30_publication.sql, or correct publication.name."),
+            Map.entry("slot .* is active", "Another connector reads this slot. Give this connector its own slot.name."),
+            Map.entry(
+                    "no longer available on the server|can no longer",
+                    "The slot no longer has the WAL that the connector needs. See outboxctl slot --help."),
+            Map.entry(
+                    "UnknownHost|[Cc]onnection .*refused",
+                    "Correct database.hostname and database.port; the worker must be able to reach them."),
+            Map.entry("Authorization", "Grant the worker the ACLs listed in docs/reference/connector-settings.md."),
+            Map.entry("^ConfigException", "Correct the settings that it names."));
+
+    /** Reads the {@code trace} of a status; empty if it is blank. */
+    public static Optional<TaskFailure> of(String trace) {
+        return causes(trace).stream()
+                .reduce((outer, inner) -> inner)
+                .map(cause -> new TaskFailure(
+                        cause.contains(COLLISION) ? cause + COLLISION_FIX : cause,
+                        PERMANENT.stream()
+                                .noneMatch(pattern -> pattern.matcher(trace).find())));
+    }
+
+    /** All exceptions of a trace, outermost first, without secrets or row data. */
+    public static List<String> causes(String trace) {
+        return TraceRedaction.causes(trace);
+    }
+
+    /** What to do, if the cause is a known one. */
+    public Optional<String> fix() {
+        return FIXES.stream()
+                .filter(fix -> Pattern.compile(fix.getKey()).matcher(cause).find())
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+}

@@ -1,0 +1,79 @@
+package io.outboxcdc.admin.connect;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Removes secrets and row data from stack traces. An exception about a record may quote it, so messages are shown only
+ * for exception types that concern connections, positions and settings.
+ */
+final class TraceRedaction {
+
+    private static final String CAUSE = "Caused by: ";
+    private static final int LONGEST = 640;
+
+    /** Debezium writes out all that it knows of a position, in front of what is wrong with it. */
+    private static final Pattern POSITION = Pattern.compile("PostgresOffsetContext \\[.*]");
+
+    private static final List<String> SAFE_TYPES = List.of(
+            "org.postgresql.util.PSQLException",
+            "io.debezium.DebeziumException",
+            "io.debezium.jdbc.JdbcConnectionException",
+            "io.outboxcdc.",
+            "org.apache.kafka.common.errors.",
+            "org.apache.kafka.common.config.ConfigException",
+            "java.net.",
+            "java.io.",
+            "java.util.concurrent.",
+            "java.lang.OutOfMemoryError",
+            "org.apache.kafka.connect.errors.ConnectException: Publication ",
+            "org.apache.kafka.connect.errors.ConnectException: LSN flush ");
+
+    /** The router's, which names row and column and shows no value: a dead-letter reason, then the row; or what a table lacks. */
+    private static final Pattern ROUTER_ERROR = Pattern.compile(
+            "org\\.apache\\.kafka\\.connect\\.errors\\.DataException: ([A-Z_]+: row|Table \\S+ cannot be read as an outbox:) .*");
+
+    /** As in {@code jdbc:postgresql://db/shop?password=...}. */
+    private static final Pattern SECRET_IN_URL = Pattern.compile(
+            "([\\w.]*(?:password|secret|token|credential)[\\w.]*)\\s*=\\s*[^\\s&;,]+", Pattern.CASE_INSENSITIVE);
+
+    /** Kafka names the value of a setting that it does not take. */
+    private static final Pattern SECRET_SETTING = Pattern.compile(
+            "Invalid value .* for(?= configuration \\S*(?:password|secret|token|credential|jaas))",
+            Pattern.CASE_INSENSITIVE);
+
+    private TraceRedaction() {}
+
+    /** The exceptions of a trace, outermost first. */
+    static List<String> causes(String trace) {
+        return Stream.concat(
+                        trace.strip().lines().limit(1),
+                        trace.lines()
+                                .filter(line -> line.startsWith(CAUSE))
+                                .map(line -> line.substring(CAUSE.length())))
+                .map(line -> shown(line.strip()))
+                .toList();
+    }
+
+    static String withoutSecrets(String text) {
+        String inUrls = SECRET_IN_URL.matcher(text).replaceAll("$1=***");
+        return SECRET_SETTING.matcher(inUrls).replaceAll("Invalid value *** for");
+    }
+
+    private static String shown(String cause) {
+        int colon = cause.indexOf(": ");
+        String type = colon < 0 ? cause : cause.substring(0, colon);
+        if (SAFE_TYPES.stream().noneMatch(cause::startsWith)
+                && !ROUTER_ERROR.matcher(cause).matches()) {
+            return type;
+        }
+        String message = POSITION.matcher(cause.substring(type.length())).replaceAll("its position");
+        String simple = withoutSecrets(type.substring(type.lastIndexOf('.') + 1) + message);
+        if (simple.length() <= LONGEST) {
+            return simple;
+        }
+        // What is wrong often stands at the end.
+        return simple.substring(0, LONGEST / 2) + " ... " + simple.substring(simple.length() - LONGEST / 2);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.outboxcdc.admin.connect;
+
+import org.jspecify.annotations.NullMarked;
