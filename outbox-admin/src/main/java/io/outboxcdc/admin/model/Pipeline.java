@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.model;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,8 +12,10 @@ import java.util.regex.PatternSyntaxException;
 /**
  * A pipeline, derived from its connector's configuration with the defaults and rules of Debezium and the routers. A name is
  * empty when a config provider supplies it.
+ *
+ * @param configured false when the configuration is unavailable and only the slot and publication are known
  */
-public record Pipeline(ConnectorSettings settings, List<Router> routers) {
+public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean configured) {
 
     public static final String TABLES = "table.include.list";
     private static final Pattern LITERAL_TABLE = Pattern.compile("\\^?([\\w-]+)(?:\\\\?\\.|\\[\\.])([\\w-]+)\\$?");
@@ -27,7 +30,27 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers) {
                 routers.add(new Router(alias, type.equals("EventRouter"), options));
             }
         }
-        return new Pipeline(settings, List.copyOf(routers));
+        return new Pipeline(settings, List.copyOf(routers), true);
+    }
+
+    public static Pipeline withoutConnector(String slot, String publication) {
+        return new Pipeline(new ConnectorSettings(names(slot, publication)), List.of(), false);
+    }
+
+    /** The same pipeline, with these names in place of references to a config provider. */
+    public Pipeline assuming(String slot, String publication) {
+        Map<String, String> config = new HashMap<>(settings.raw());
+        config.replaceAll((key, value) ->
+                settings.isReference(key) ? names(slot, publication).getOrDefault(key, value) : value);
+        return of(config);
+    }
+
+    private static Map<String, String> names(String slot, String publication) {
+        return Map.of("slot.name", slot, "publication.name", publication, "plugin.name", "pgoutput");
+    }
+
+    public Optional<String> role() {
+        return settings.resolved("database.user", "").filter(role -> !role.isEmpty());
     }
 
     public Optional<String> slot() {
@@ -63,6 +86,11 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers) {
     public boolean sendsHeartbeats() {
         return settings.isReference("heartbeat.interval.ms")
                 || settings.number("heartbeat.interval.ms").orElse(0L) > 0;
+    }
+
+    /** Whether {@code heartbeat.action.query} contains a keyword or name. */
+    public boolean heartbeatMentions(String word) {
+        return settings.keyword("heartbeat.action.query", "").matches("(?is).*\\b" + Pattern.quote(word) + "\\b.*");
     }
 
     /** The topic that heartbeats go to if they are enabled. */
@@ -141,6 +169,20 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers) {
                 .filter(table -> routerOf(table).isPresent())
                 .distinct()
                 .toList();
+    }
+
+    /** Whether {@link #namedTables()} is complete. */
+    public boolean namesAllTables() {
+        return routers.stream()
+                .map(router -> includeList(router).patterns(TABLES))
+                .allMatch(list -> !list.isEmpty() && list.stream().allMatch(LITERAL_TABLE.asMatchPredicate()));
+    }
+
+    /** False when a config provider or a predicate may keep tables from the router that {@link #isOutbox} accepts. */
+    public boolean hasResolvedFilters() {
+        return settings.raw().keySet().stream()
+                        .noneMatch(key -> key.endsWith("clude.list") && settings.isReference(key))
+                && settings.list("predicates").isEmpty();
     }
 
     private ConnectorSettings includeList(Router router) {

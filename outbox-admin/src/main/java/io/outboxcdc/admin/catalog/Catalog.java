@@ -1,0 +1,39 @@
+package io.outboxcdc.admin.catalog;
+
+import io.outboxcdc.admin.model.TableId;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+/**
+ * A pipeline's objects in one database. An object is empty when it does not exist or the pipeline does not name it.
+ *
+ * @param tables the outbox tables
+ * @param missingTables outbox tables that are named and do not exist
+ */
+public record Catalog(
+        String database,
+        ServerSettings server,
+        List<CatalogTable> tables,
+        List<TableId> missingTables,
+        Optional<Publication> publication,
+        Optional<ReplicationSlot> slot,
+        Optional<Role> role) {
+
+    /**
+     * The publication.
+     *
+     * @param operations any of insert, update, delete and truncate
+     * @param tables the names of its tables; empty when it publishes a whole schema or database
+     * @param youngerThanSlot whether it was created or altered after the slot's position
+     */
+    public record Publication(
+            long oid,
+            List<String> operations,
+            boolean viaRoot,
+            Optional<Set<String>> tables,
+            boolean youngerThanSlot) {}
+
+    /** The connector's login. */
+    public record Role(boolean canLogIn, boolean canReplicate) {}
+}

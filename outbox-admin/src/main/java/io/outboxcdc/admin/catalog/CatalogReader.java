@@ -1,0 +1,122 @@
+package io.outboxcdc.admin.catalog;
+
+import io.outboxcdc.admin.catalog.Catalog.Publication;
+import io.outboxcdc.admin.catalog.Catalog.Role;
+import io.outboxcdc.admin.catalog.CatalogTable.Column;
+import io.outboxcdc.admin.catalog.CatalogTable.Relation;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
+/** Reads a pipeline's objects from PostgreSQL 14 to 18. Any role may; nothing is written or locked. */
+public final class CatalogReader {
+
+    private final Queries queries;
+    private final String with;
+
+    public CatalogReader(Connection connection) throws SQLException {
+        this.queries = new Queries(connection);
+        this.with = CatalogSql.withPublication(connection.getMetaData().getDatabaseMajorVersion());
+    }
+
+    /** Reads everything that the checks need. The {@code expected} tables count as outboxes whatever the connector captures. */
+    public Catalog read(Pipeline pipeline, TableId... expected) throws SQLException {
+        TableSelection selection = new TableSelection(pipeline, List.of(expected));
+        List<CatalogTable> tables = tables(selection);
+        String slot = pipeline.slot().orElse("");
+        String role = pipeline.role().orElse("");
+        return new Catalog(
+                queries.connection().getCatalog(),
+                server(),
+                tables,
+                selection.missing(tables),
+                queries.first(
+                        with + CatalogSql.PUBLICATION,
+                        CatalogReader::publication,
+                        pipeline.publication().orElse(""),
+                        slot),
+                slot(slot),
+                queries.first(CatalogSql.ROLE, row -> new Role(row.getBoolean(1), row.getBoolean(2)), role));
+    }
+
+    public ServerSettings server() throws SQLException {
+        return queries.first(ServerSettings.SQL, ServerSettings::of).orElseThrow();
+    }
+
+    /** The slot with this name, in any database of the server. */
+    public Optional<ReplicationSlot> slot(String name) throws SQLException {
+        return queries.first(ReplicationSlot.SQL, ReplicationSlot::of, name);
+    }
+
+    /** The tables whose rows are meant to become events, whether or not they are published. */
+    public List<CatalogTable> outboxTables(Pipeline pipeline) throws SQLException {
+        return tables(new TableSelection(pipeline, List.of()));
+    }
+
+    /** One table, or the root of a partition. The publication need not exist. */
+    public Optional<CatalogTable> table(TableId id, String publication) throws SQLException {
+        return tables(new TableSelection(Pipeline.withoutConnector("", publication), List.of(id))).stream()
+                .findFirst();
+    }
+
+    private List<CatalogTable> tables(TableSelection selection) throws SQLException {
+        String publication = selection.pipeline().publication().orElse("");
+        boolean all = !selection.pipeline().namesAllTables();
+        String[] names = selection.named().map(TableId::name).toArray(String[]::new);
+        Map<Long, List<Relation>> trees =
+                byTable(CatalogSql.RELATIONS, CatalogReader::relation, publication, all, names);
+        long[] oids = trees.entrySet().stream()
+                .filter(tree -> tree.getValue().stream().anyMatch(selection::isCandidate))
+                .mapToLong(Map.Entry::getKey)
+                .toArray();
+        Map<Long, List<Column>> columns = byTable(CatalogSql.COLUMNS, CatalogReader::column, publication, oids);
+        Queries.RowMapper<CatalogTable> table = row -> new CatalogTable(
+                trees.getOrDefault(row.getLong("oid"), List.of()),
+                columns.getOrDefault(row.getLong("oid"), List.of()),
+                Queries.text(row, "row_filter"),
+                row.getBoolean("of_relay"));
+        return selection.outboxes(queries.list(with + CatalogSql.TABLES, table, publication, oids));
+    }
+
+    private <T> Map<Long, List<T>> byTable(String sql, Queries.RowMapper<T> mapper, Object... parameters)
+            throws SQLException {
+        return queries.list(with + sql, row -> Map.entry(row.getLong(1), mapper.map(row)), parameters).stream()
+                .collect(groupingBy(Map.Entry::getKey, mapping(Map.Entry::getValue, toList())));
+    }
+
+    private static Relation relation(ResultSet row) throws SQLException {
+        TableId id = new TableId(row.getString("nspname"), row.getString("relname"));
+        return new Relation(id, row.getBoolean("partitioned"), row.getBoolean("logged"), row.getBoolean("published"));
+    }
+
+    private static Column column(ResultSet row) throws SQLException {
+        return new Column(
+                row.getString("attname"),
+                row.getString("type"),
+                row.getString("typcategory").charAt(0),
+                row.getBoolean("atthasdef"),
+                row.getBoolean("identity"),
+                row.getBoolean("generated"),
+                row.getBoolean("published"));
+    }
+
+    private static Publication publication(ResultSet row) throws SQLException {
+        return new Publication(
+                row.getLong("oid"),
+                Queries.texts(row, "operations"),
+                row.getBoolean("pubviaroot"),
+                row.getBoolean("wildcard") ? Optional.empty() : Optional.of(Set.copyOf(Queries.texts(row, "tables"))),
+                row.getBoolean("younger"));
+    }
+}

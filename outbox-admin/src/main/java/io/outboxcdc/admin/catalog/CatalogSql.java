@@ -1,0 +1,83 @@
+package io.outboxcdc.admin.catalog;
+
+/**
+ * Catalog queries. They need no privileges and wait for no table lock, which rules out {@code to_regclass},
+ * {@code pg_partition_tree} and {@code pg_publication_tables}.
+ */
+final class CatalogSql {
+
+    static final String ROLE = """
+            SELECT r.rolcanlogin, r.rolreplication OR r.rolsuper OR EXISTS (
+                SELECT FROM pg_roles m WHERE m.rolname = 'rds_replication' AND pg_has_role(r.oid, m.oid, 'MEMBER'))
+            FROM pg_roles r WHERE r.rolname = ?
+            """;
+
+    static final String PUBLICATION = """
+            SELECT p.oid, p.pubviaroot, p.puballtables OR EXISTS (SELECT FROM schemas) AS wildcard,
+                ARRAY(SELECT o FROM unnest('{insert,update,delete,truncate}'::text[]) o
+                    WHERE to_jsonb(p) ->> ('pub' || o) = 'true') AS operations,
+                ARRAY(SELECT c.relname::text FROM members m JOIN pg_class c ON c.oid = m.prrelid WHERE m.prpubid = p.oid) AS tables,
+                (SELECT age(p.xmin) BETWEEN 0 AND age(catalog_xmin) FROM pg_replication_slots
+                    WHERE slot_name = ? AND database = current_database()) AS younger
+            FROM pub p
+            """;
+
+    /** Every partition tree, and the plain tables: all of them, or those with the given names. */
+    static final String RELATIONS = """
+            , tree AS (
+                SELECT oid, ARRAY[oid] AS path, ARRAY[relnamespace] AS namespaces FROM pg_class
+                WHERE relkind IN ('r', 'p') AND NOT relispartition AND relpersistence <> 't'
+                    AND (relkind = 'p' OR ? OR lower(relname) IN (SELECT lower(unnest(?::name[]))))
+                UNION ALL
+                SELECT c.oid, t.path || c.oid, t.namespaces || c.relnamespace
+                FROM tree t JOIN pg_inherits i ON i.inhparent = t.oid JOIN pg_class c ON c.oid = i.inhrelid AND c.relispartition)
+            SELECT t.path[1] AS root, n.nspname, c.relname, c.relkind = 'p' AS partitioned, c.relpersistence = 'p' AS logged,
+                (SELECT puballtables FROM pub) OR t.namespaces && ARRAY(SELECT pnnspid FROM schemas)
+                    OR t.path && ARRAY(SELECT prrelid FROM members JOIN pub ON prpubid = pub.oid) AS published
+            FROM tree t JOIN pg_class c USING (oid) JOIN pg_namespace n ON n.oid = c.relnamespace
+            WHERE n.nspname NOT IN ('pg_catalog', 'information_schema')
+            ORDER BY cardinality(t.path), n.nspname, c.relname
+            """;
+
+    /**
+     * Several slots can share an outbox, each with a row filter, and a published schema overrides the filter. The relay
+     * publishes once {@code published_at} has no default; without its shard table the column belongs to the application.
+     */
+    static final String TABLES = """
+            SELECT c.oid,
+                CASE WHEN m.prqual IS NULL OR c.relnamespace IN (SELECT pnnspid FROM schemas) OR EXISTS (
+                        SELECT FROM members o WHERE o.prrelid = c.oid AND o.prpubid <> m.prpubid AND o.prqual IS NOT NULL) THEN NULL
+                    WHEN EXISTS (SELECT FROM pg_locks WHERE relation = c.oid AND mode = 'AccessExclusiveLock')
+                        THEN '(unreadable while the table is locked)'
+                    ELSE pg_get_expr(m.prqual, c.oid) END AS row_filter,
+                EXISTS (SELECT FROM pg_attribute a, pg_class s
+                    WHERE a.attrelid = c.oid AND a.attname = 'published_at' AND NOT a.atthasdef
+                        AND s.relname = (c.relname || '_shard')::name AND s.relnamespace = c.relnamespace AND s.oid <> c.oid) AS of_relay
+            FROM pg_class c LEFT JOIN members m ON m.prrelid = c.oid AND m.prpubid = (SELECT oid FROM pub)
+            WHERE c.oid = ANY (?::oid[]) ORDER BY c.relnamespace, c.relname
+            """;
+
+    static final String COLUMNS = """
+            SELECT a.attrelid, a.attname, format_type(coalesce(nullif(t.typbasetype, 0), t.oid), NULL) AS type, t.typcategory,
+                a.atthasdef, a.attidentity <> '' AS identity, a.attgenerated <> '' AS generated,
+                coalesce(a.attnum = ANY (m.prattrs),
+                    a.attgenerated::text IN ('', (SELECT to_jsonb(pub) ->> 'pubgencols' FROM pub))) AS published
+            FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
+            LEFT JOIN members m ON m.prrelid = a.attrelid AND m.prpubid = (SELECT oid FROM pub)
+            WHERE a.attrelid = ANY (?::oid[]) AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum
+            """;
+
+    private CatalogSql() {}
+
+    /** Precedes the queries above and takes the publication's name. PostgreSQL 15 added schemas, column lists and row filters. */
+    static String withPublication(int version) {
+        String members = version < 15 ? "NULL::int2vector AS prattrs, NULL::pg_node_tree AS prqual" : "prattrs, prqual";
+        String schemas = version < 15
+                ? "0::oid WHERE false"
+                : "pnnspid FROM pg_publication_namespace JOIN pub ON pnpubid = pub.oid";
+        return """
+                WITH RECURSIVE pub AS (SELECT xmin, * FROM pg_publication WHERE pubname = ?),
+                    members AS NOT MATERIALIZED (SELECT prpubid, prrelid, %s FROM pg_publication_rel), schemas (pnnspid) AS (SELECT %s)
+                """.formatted(members, schemas);
+    }
+}

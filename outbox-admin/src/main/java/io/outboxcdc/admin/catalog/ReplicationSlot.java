@@ -1,0 +1,59 @@
+package io.outboxcdc.admin.catalog;
+
+import org.postgresql.replication.LogSequenceNumber;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Optional;
+/**
+ * A row of {@code pg_replication_slots}.
+ *
+ * @param plugin empty text for a physical slot, as is {@code database}
+ * @param client the role, application and address of the active process, as far as this login may see them
+ * @param synced whether it is a copy of a primary's slot
+ */
+public record ReplicationSlot(
+        String plugin,
+        String database,
+        Optional<Integer> activePid,
+        String client,
+        boolean lost,
+        boolean failover,
+        boolean synced,
+        Optional<LogSequenceNumber> restart,
+        Optional<LogSequenceNumber> confirmed) {
+
+    /** Through JSON, columns that an older server lacks read as NULL. */
+    static final String SQL = """
+            SELECT coalesce(s.plugin, '') AS plugin, coalesce(s.database, '') AS database, s.active_pid,
+                concat_ws(', ', 'pid ' || s.active_pid, 'role ' || a.usename, 'application ' || nullif(a.application_name, ''),
+                    'from ' || host(a.client_addr)) AS client,
+                coalesce(s.wal_status, '') AS wal_status, j ->> 'invalidation_reason' IS NOT NULL AS invalidated,
+                j ->> 'conflicting' AS conflicting, j ->> 'failover' AS failover, j ->> 'synced' AS synced,
+                s.restart_lsn, s.confirmed_flush_lsn
+            FROM pg_replication_slots s CROSS JOIN to_jsonb(s) j LEFT JOIN pg_stat_activity a ON a.pid = s.active_pid
+            WHERE s.slot_name = ?
+            """;
+
+    /** Whether a slot can never be read again. PostgreSQL 16 added {@code conflicting}, 17 {@code invalidation_reason}. */
+    public static boolean isLost(String walStatus, boolean invalidated, boolean conflicting) {
+        return walStatus.equals("lost") || invalidated || conflicting;
+    }
+
+    public boolean logical() {
+        return !plugin.isEmpty();
+    }
+
+    static ReplicationSlot of(ResultSet row) throws SQLException {
+        return new ReplicationSlot(
+                row.getString("plugin"),
+                row.getString("database"),
+                Queries.text(row, "active_pid").map(Integer::valueOf),
+                row.getString("client"),
+                isLost(row.getString("wal_status"), row.getBoolean("invalidated"), row.getBoolean("conflicting")),
+                row.getBoolean("failover"),
+                row.getBoolean("synced"),
+                Queries.text(row, "restart_lsn").map(LogSequenceNumber::valueOf),
+                Queries.text(row, "confirmed_flush_lsn").map(LogSequenceNumber::valueOf));
+    }
+}
