@@ -105,11 +105,19 @@
     <okhttp.version>5.5.0</okhttp.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
+    <!-- The default test tier; the profiles ci and full widen it. CONTRIBUTING.md explains the tags. -->
+    <it.groups/>
+    <it.excluded.groups>benchmark | docker | faults | ((ci | full) &amp; !smoke)</it.excluded.groups>
+    <postgres.versions>18</postgres.versions>
+    <!-- Test JVMs are short-lived: the optimising compiler costs more than it returns. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+
     <!-- Bills of materials: for the modules that ship something. -->
     <sbom.skip>true</sbom.skip>
     <sbom.folder>${project.build.directory}</sbom.folder>
 
     <!-- Quality gates. -->
+    <javac.lint>-Xlint:all,-processing,-serial,-classfile,-options,-try</javac.lint>
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <pitest.version>1.30.2</pitest.version>
@@ -605,7 +613,7 @@
           <configuration>
             <parameters>true</parameters>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
+              <arg>${javac.lint}</arg>
               <arg>-Werror</arg>
             </compilerArgs>
           </configuration>
@@ -629,6 +637,12 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
+          <configuration>
+            <groups>${it.groups}</groups>
+            <excludedGroups>${it.excluded.groups}</excludedGroups>
+            <!-- So that -Dit.test can name a class of one module. -->
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+          </configuration>
           <executions>
             <execution>
               <goals>
@@ -717,6 +731,21 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>ci</id>
+      <properties>
+        <!-- .ci/run sets this to none when it has a Docker engine. -->
+        <it.unavailable>docker</it.unavailable>
+        <it.excluded.groups>benchmark | ${it.unavailable} | ((docker | faults | full) &amp; !ci &amp; !smoke)</it.excluded.groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>full</id>
+      <properties>
+        <it.excluded.groups>benchmark | docker | (faults &amp; !also-faults)</it.excluded.groups>
+        <postgres.versions>14,15,16,17,18</postgres.versions>
+      </properties>
+    </profile>
     <!-- Two kinds of tests, and no others; they are in integration-tests, which takes skipITs back. -->
     <profile>
       <id>faults</id>
@@ -837,6 +866,20 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override">
+                    <arg>${javac.lint}</arg>
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
           <plugin>
             <groupId>org.cyclonedx</groupId>

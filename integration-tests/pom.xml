@@ -13,9 +13,8 @@
   <description>Whole-pipeline tests: SQL in, Kafka records out.</description>
 
   <properties>
-    <it.groups/>
-    <it.forks>3</it.forks>
-    <it.excluded.groups>benchmark | docker | (faults &amp; !also-faults)</it.excluded.groups>
+    <it.forks>2</it.forks>
+    <failsafe.runOrder>alphabetical</failsafe.runOrder>
   </properties>
 
   <dependencies>
@@ -213,8 +212,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <groups>${it.groups}</groups>
-          <excludedGroups>${it.excluded.groups}</excludedGroups>
           <!-- Several classes at a time: most of a test's time is spent waiting for processes. -->
           <forkCount>${it.forks}</forkCount>
           <environmentVariables>
@@ -228,6 +225,7 @@
             <outbox.home>${project.basedir}/..</outbox.home>
             <outbox.version>${project.version}</outbox.version>
             <postgres.binaries>${project.build.directory}/postgres</postgres.binaries>
+            <postgres.versions>${postgres.versions}</postgres.versions>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -250,11 +248,10 @@
       <id>faults</id>
       <properties>
         <skipITs>false</skipITs>
-        <!-- also-faults: the quick ones, which mvn verify runs too. -->
+        <argLine/>
+        <!-- also-faults: the quick ones, which -Pfull runs too. -->
         <it.groups>(faults | also-faults) &amp; !alone</it.groups>
         <it.excluded.groups/>
-        <it.forks>2</it.forks>
-        <failsafe.runOrder>alphabetical</failsafe.runOrder>
       </properties>
       <build>
         <plugins>
@@ -332,6 +329,7 @@
       <!-- Figures of throughput and latency, printed side by side. -->
       <id>benchmarks</id>
       <properties>
+        <argLine/>
         <it.groups>benchmark</it.groups>
         <it.excluded.groups/>
         <it.forks>1</it.forks>

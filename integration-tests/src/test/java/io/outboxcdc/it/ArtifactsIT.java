@@ -6,6 +6,7 @@ import io.outboxcdc.stack.StartupProgress;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Whatever a team installs, a worker with nothing else in its plugin path routes events. What would break: an archive that
  * lacks a class, or hides one from the other.
  */
+@RequiresProgram({"curl", "tar"})
+@Tag("full")
 class ArtifactsIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);

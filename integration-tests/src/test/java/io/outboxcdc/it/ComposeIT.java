@@ -80,6 +80,7 @@ class ComposeIT {
     }
 
     @Test
+    @Tag("ci")
     void theCommandOfTheReadmeShowsEventsAndWhatBecameOfThem() throws Exception {
         assertThat(stack.run(shown("README.md", "docker compose run")))
                 .contains("outbox.event.order", "10 events: 0 lost, 0 duplicated, 0 out of order");
@@ -87,6 +88,7 @@ class ComposeIT {
 
     /** Others pass the restarts below most times, and now and then leave a transaction open for which the worker waits for ever. */
     @Test
+    @Tag("ci")
     void theBrokerIsOneThatEndsEveryTransaction() throws Exception {
         eventually(() -> assertThat(stack.run("docker compose logs connector")).contains("Connector outbox delivers."));
 
@@ -94,6 +96,7 @@ class ComposeIT {
     }
 
     @Test
+    @Tag("ci")
     void prometheusHasTheRulesAndReachesTheAlertmanager() throws Exception {
         eventually(() -> assertThat(prometheus("rules").findValuesAsText("health"))
                 .isNotEmpty()
@@ -138,6 +141,7 @@ class ComposeIT {
     }
 
     @Test
+    @Tag("ci")
     void theMonitorShowsItsPageAndTheSlot() throws Exception {
         assertThat(get("MONITOR", "/")).contains("<html");
 

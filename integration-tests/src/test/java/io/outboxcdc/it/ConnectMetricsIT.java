@@ -3,6 +3,7 @@ package io.outboxcdc.it;
 import com.sun.tools.attach.VirtualMachine;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
  * The JMX exporter with our rules in a real worker, beside the slot monitor. What would break: a dashboard without data, and an
  * alert that can never fire, since a name in it is no metric's.
  */
+@Tag("ci")
 class ConnectMetricsIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -46,7 +48,7 @@ class ConnectMetricsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        watched = WatchedPipeline.start(folder, Map.of("connect.main.consumer.groups", GROUP));
+        watched = WatchedPipeline.startOwn(folder, Map.of("connect.main.consumer.groups", GROUP));
         int port = freePort();
         exporter = "http://127.0.0.1:" + port + "/metrics";
         VirtualMachine worker = VirtualMachine.attach(

@@ -4,12 +4,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.GivenDatabaseConsent;
-import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.StartupProgress;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** What would break: a connector is deployed that loses events, or does not deliver, and nobody is told. */
+@Tag("ci")
 class DeployCommandIT {
 
     private static final Duration SOON = Duration.ofMinutes(5);
@@ -33,7 +32,7 @@ class DeployCommandIT {
     private static final int REFUSED = 1;
     private static final String PASSWORD = "not-to-be-shown";
 
-    private static OutboxPipeline pipeline;
+    private static SharedPipeline pipeline;
     private static OutboxTable outbox;
     private static Topics topics;
 
@@ -42,8 +41,7 @@ class DeployCommandIT {
 
     @BeforeAll
     static void start() throws SQLException {
-        pipeline = OutboxPipeline.startWithoutConnector(
-                TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        pipeline = SharedPipeline.startWithoutConnector();
         outbox = new OutboxTable(pipeline.stack().postgres());
         outbox.execute("ALTER ROLE outbox_monitor PASSWORD '" + PASSWORD + "'");
         topics = new Topics(pipeline.stack());
@@ -96,6 +94,7 @@ class DeployCommandIT {
     }
 
     @Test
+    @Tag("smoke")
     void aConnectorIsDeployedThenChangedAndLeftAloneWhenNothingChanges() throws Exception {
         ConnectorVariant first = ready("deployed");
 

@@ -1,16 +1,12 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.GivenDatabaseConsent;
-import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.StartupProgress;
 
 /** Child processes of this JVM. */
 final class LocalEnvironment implements PipelineEnvironment {
 
-    private final OutboxPipeline pipeline =
-            OutboxPipeline.startWithoutConnector(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+    private final SharedPipeline pipeline = SharedPipeline.startWithoutConnector();
 
     @Override
     public PostgresAddress postgres() {

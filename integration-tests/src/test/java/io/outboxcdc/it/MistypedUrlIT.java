@@ -6,6 +6,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +24,7 @@ class MistypedUrlIT {
         List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
         arguments.addAll(List.of("--jdbc-url", url));
 
-        Outboxctl run = Outboxctl.start(arguments.toArray(String[]::new));
+        Outboxctl run = Outboxctl.spawn(Map.of(), arguments.toArray(String[]::new));
 
         assertThat(run.awaitExit(Duration.ofMinutes(5))).isNotZero();
         assertThat(run.everything()).contains("--jdbc-url").doesNotContain("hunter2");

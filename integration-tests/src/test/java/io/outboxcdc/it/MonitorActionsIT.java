@@ -41,6 +41,7 @@ import static org.awaitility.Awaitility.await;
  * What the monitor does by itself, and that it goes on where it was killed. What would break: a task that is dead for a
  * trifle stays dead, one that cannot live is started for ever, or a connector makes a new slot over a hole.
  */
+@Tag("full")
 class MonitorActionsIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -73,6 +74,7 @@ class MonitorActionsIT {
     }
 
     @Test
+    @Tag("smoke")
     void aTaskThatFailedForATrifleIsStartedAgainAndCounted() throws Exception {
         ObjectNode good = watched.connectorConfig();
         watched.reconfigure(good.deepCopy().put("errors.max.retries", "0"));

@@ -1,6 +1,7 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.monitor.SlotMonitor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** What would break: people are told that a fault is over, when only the monitor was started anew and cannot ask any more. */
+@Tag("full")
 class MonitorRestartIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -24,12 +25,13 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A run of the {@code outboxctl} script, with both its streams and every process below it. */
+/** A run of {@code outboxctl}, with both its streams and every process below it. */
 final class Outboxctl {
 
     private static final Duration ENDING = Duration.ofMinutes(1);
     private static final Pattern LOGS = Pattern.compile("logs are in (.+)\\. Ctrl-C");
     private static final int LOG_LINES = 150;
+    private static final Set<String> UNTIL_SIGNALLED = Set.of("demo", "up", "tail", "consume", "bench");
 
     private final Process process;
     private final List<String> output = new CopyOnWriteArrayList<>();
@@ -40,7 +42,7 @@ final class Outboxctl {
     private Outboxctl(Process process) {
         this.process = process;
         this.readers = List.of(collect(process.getInputStream(), output), collect(process.getErrorStream(), errors));
-        Thread watcher = new Thread(this::noteDescendants, "descendants");
+        Thread watcher = new Thread(this::watchDescendants, "descendants");
         watcher.setDaemon(true);
         watcher.start();
     }
@@ -49,7 +51,15 @@ final class Outboxctl {
         return startWith(Map.of(), arguments);
     }
 
+    /** Commands that end by themselves run in this JVM. */
     static Outboxctl startWith(Map<String, String> environment, String... arguments) throws IOException {
+        return UNTIL_SIGNALLED.contains(arguments[0])
+                ? spawn(environment, arguments)
+                : new Outboxctl(new InProcessCommand(environment, arguments));
+    }
+
+    /** Always a process: for signals, the heap limit, and what libraries print. */
+    static Outboxctl spawn(Map<String, String> environment, String... arguments) throws IOException {
         return startScript(TestHome.path().resolve("outboxctl"), environment, arguments);
     }
 
@@ -62,6 +72,7 @@ final class Outboxctl {
     }
 
     void signal(String name) throws IOException, InterruptedException {
+        noteDescendants();
         signal(Long.toString(process.pid()), name);
     }
 
@@ -183,10 +194,14 @@ final class Outboxctl {
     }
 
     private void noteDescendants() {
+        process.descendants().forEach(handle -> descendants.put(handle.pid(), handle));
+    }
+
+    private void watchDescendants() {
         while (process.isAlive()) {
-            process.descendants().forEach(handle -> descendants.put(handle.pid(), handle));
+            noteDescendants();
             try {
-                process.waitFor(50, TimeUnit.MILLISECONDS);
+                process.waitFor(500, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 return;
             }

@@ -1,6 +1,7 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.stack.PostgresAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class OutboxctlIT {
             Pattern.compile("300 events: 0 lost, 0 duplicated, 0 out of order; first event after \\d+\\.\\d s");
 
     @Test
+    @Tag("full")
     void theDemoEndsWithACleanVerdictAndLeavesNothingRunning() throws Exception {
         Outboxctl demo = Outboxctl.start("demo", "--events", "300", "--exit");
 
@@ -48,6 +50,7 @@ class OutboxctlIT {
 
     /** What would break: whoever lets the demo run gets an alert after an hour. */
     @Test
+    @Tag("full")
     void theDemoSaysWhereItsMonitorIsAndThatFindsNothingWrong() throws Exception {
         Outboxctl demo = Outboxctl.start("demo");
 
@@ -64,6 +67,7 @@ class OutboxctlIT {
     }
 
     @Test
+    @Tag("ci")
     void upPrintsWhereEverythingIsAndEndsCleanOnSigterm() throws Exception {
         Outboxctl up = Outboxctl.start("up");
 
@@ -81,6 +85,7 @@ class OutboxctlIT {
     }
 
     @Test
+    @Tag("full")
     void upStartsAKilledPartAgainAndTheEventsGoOn() throws Exception {
         Outboxctl up = Outboxctl.start("up");
         up.awaitLine("CONNECT_PID=\\d+", LONG_ENOUGH);
@@ -104,6 +109,7 @@ class OutboxctlIT {
     }
 
     @Test
+    @Tag("full")
     void ctrlCWhileAKilledPartStartsAgainEndsInOrder() throws Exception {
         Outboxctl up = Outboxctl.start("up");
         up.awaitLine("MONITOR_URL=\\S+", LONG_ENOUGH);
@@ -121,6 +127,7 @@ class OutboxctlIT {
     }
 
     @Test
+    @Tag("ci")
     void ctrlCWhileStartingLeavesNothingRunning() throws Exception {
         Outboxctl up = Outboxctl.start("up");
 
@@ -169,6 +176,7 @@ class OutboxctlIT {
     }
 
     @Test
+    @Tag("full")
     void aGivenDatabaseGetsTheOutboxWhenAskedAndKeepsIt() throws Exception {
         try (GivenDatabase database = GivenDatabase.start(Map.of("wal_level", "logical"))) {
             Outboxctl demo = Outboxctl.start(

@@ -6,10 +6,8 @@ import io.outboxcdc.cli.demo.EventReader;
 import io.outboxcdc.cli.demo.OrderWriters;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.client.ledger.Verdict;
-import io.outboxcdc.stack.GivenDatabaseConsent;
-import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
-import io.outboxcdc.stack.StartupProgress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +23,7 @@ import static org.awaitility.Awaitility.await;
  * A plain outbox becomes a partitioned one while orders are written and the connector reads; then what it was goes. What
  * would break: an event that falls between the two tables, or overtakes one of its aggregate.
  */
+@Tag("full")
 class PartitionMoveUnderLoadIT {
 
     private static final int SOME = 650;
@@ -35,8 +34,7 @@ class PartitionMoveUnderLoadIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void nothingIsLostAndTheOrderIsKept(boolean connectorIsDown) throws Exception {
-        try (OutboxPipeline pipeline =
-                OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+        try (SharedPipeline pipeline = SharedPipeline.start()) {
             OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
             StackProcess worker = pipeline.stack().connectProcess();
             Ledger ledger = new Ledger();
@@ -73,7 +71,7 @@ class PartitionMoveUnderLoadIT {
         }
     }
 
-    private static void whatItWasGoesByTheCommandLine(OutboxPipeline pipeline, OutboxTable outbox) throws Exception {
+    private static void whatItWasGoesByTheCommandLine(SharedPipeline pipeline, OutboxTable outbox) throws Exception {
         outbox.execute("UPDATE outbox_partition SET range_to = now() - interval '30 days'"
                 + " WHERE partition_name = 'outbox_unpartitioned'");
         String url = pipeline.stack().postgres().jdbcUrlWithoutPassword();

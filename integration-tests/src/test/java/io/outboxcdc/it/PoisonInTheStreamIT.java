@@ -1,5 +1,8 @@
 package io.outboxcdc.it;
 
+import org.junit.jupiter.api.Tag;
+
+@Tag("ci")
 class PoisonInTheStreamIT extends PoisonInTheStreamContract {
 
     @Override

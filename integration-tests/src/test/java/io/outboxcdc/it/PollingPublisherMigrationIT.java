@@ -1,14 +1,12 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.GivenDatabaseConsent;
-import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
@@ -36,6 +34,7 @@ import static org.awaitility.Awaitility.await;
  * The how-to, statement for statement, while applications write to their older table. What would break: events that both the
  * older job and the connector send, that neither sends, or that pass earlier ones of their aggregate.
  */
+@Tag("full")
 class PollingPublisherMigrationIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -51,8 +50,7 @@ class PollingPublisherMigrationIT {
         AtomicBoolean writing = new AtomicBoolean(true);
         AtomicBoolean publishing = new AtomicBoolean(true);
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                        TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector();
                 Topics topics = new Topics(pipeline.stack())) {
             PostgresAddress database = pipeline.stack().postgres();
             OutboxTable outbox = new OutboxTable(database);

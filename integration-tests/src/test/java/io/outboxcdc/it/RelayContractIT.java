@@ -1,8 +1,6 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,7 +31,7 @@ class RelayContractIT {
     @TempDir
     private static Path folder;
 
-    private static OutboxPipeline pipeline;
+    private static SharedPipeline pipeline;
 
     private static OutboxTable outbox;
     private static Topics topics;
@@ -43,7 +41,7 @@ class RelayContractIT {
 
     @BeforeAll
     static void start() throws Exception {
-        pipeline = OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        pipeline = SharedPipeline.start();
         outbox = new OutboxTable(pipeline.stack().postgres());
         topics = new Topics(pipeline.stack());
         RelayStack.addTo(pipeline.stack().postgres());

@@ -34,6 +34,7 @@ import static org.awaitility.Awaitility.await;
  * Instances of the relay that are killed and frozen under load, and what they need taken from them. A {@code read_committed} consumer sees each event once, in
  * the order of its aggregate: no inbox is needed for that. What would break: the promise.
  */
+@Tag("full")
 class RelayFaultsIT {
 
     private static final Duration LATER = Duration.ofMinutes(5);

@@ -7,10 +7,9 @@ import io.outboxcdc.cli.demo.OrderWriters;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.client.ledger.Verdict;
 import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import io.outboxcdc.stack.sql.OutboxSql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +31,7 @@ import static org.awaitility.Awaitility.await;
  * The how-to, statement for statement, while events are written. What would break: events that both publish, that neither
  * publishes, or that pass earlier ones of their aggregate.
  */
+@Tag("full")
 class RelayHandOverIT {
 
     private static final String PAGE = "how-to/hand-over-between-polling-and-cdc.md";
@@ -41,7 +41,7 @@ class RelayHandOverIT {
     @TempDir
     private Path folder;
 
-    private OutboxPipeline pipeline;
+    private SharedPipeline pipeline;
 
     @SuppressWarnings("NullAway.Init") // in the test
     RelayHandOverIT() {}
@@ -57,8 +57,7 @@ class RelayHandOverIT {
         String cutToConnector = blocks.get(5);
         String isDrained = blocks.get(6);
         Ledger ledger = new Ledger();
-        try (OutboxPipeline started =
-                OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+        try (SharedPipeline started = SharedPipeline.start()) {
             pipeline = started;
             try (DemoSchema schema = DemoSchema.create(pipeline.stack().postgres());
                     EventReader reader = EventReader.start(

@@ -2,6 +2,7 @@ package io.outboxcdc.it;
 
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StartupProgress;
 import io.outboxcdc.stack.sql.OutboxSql;
 
@@ -38,7 +39,9 @@ public final class RelayStack implements AutoCloseable {
     static RelayStack start(Path folder) throws IOException, SQLException {
         // As clusters that people rely on have it: the relay makes its topics, and nobody does it for the relay.
         LocalStack stack = LocalStack.start(
-                TestHome.options().withBrokerSettings(Map.of("auto.create.topics.enable", "false"), Map.of()),
+                TestHome.options()
+                        .withSize(new StackSize(1, 0))
+                        .withBrokerSettings(Map.of("auto.create.topics.enable", "false"), Map.of()),
                 StartupProgress.SILENT);
         try (Connection connection = stack.postgres().connect()) {
             Path scripts = Files.createDirectories(folder.resolve("sql"));

@@ -7,6 +7,7 @@ import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The tools that go by slots, where there is none because the relay publishes. */
+@Tag("full")
 class RelayToolsIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);

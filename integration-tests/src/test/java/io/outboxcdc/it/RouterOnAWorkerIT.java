@@ -8,14 +8,13 @@ import io.cloudevents.kafka.KafkaMessageFactory;
 import io.outboxcdc.stack.ConfigCheck;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStatus;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackException;
-import io.outboxcdc.stack.StartupProgress;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.net.URI;
@@ -35,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** The router's options on a real worker, each in the configuration that shows it, all side by side. */
+@Tag("ci")
 class RouterOnAWorkerIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -43,14 +43,13 @@ class RouterOnAWorkerIT {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
-    private static OutboxPipeline pipeline;
+    private static SharedPipeline pipeline;
     private static OutboxTable outbox;
     private static Topics topics;
 
     @BeforeAll
     static void start() throws SQLException {
-        pipeline = OutboxPipeline.startWithoutConnector(
-                TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        pipeline = SharedPipeline.startWithoutConnector();
         outbox = new OutboxTable(pipeline.stack().postgres());
         try (Connection connection = pipeline.stack().postgres().connect()) {
             OutboxSql.inFolder(TestHome.path().resolve("sql"))

@@ -11,6 +11,7 @@ import io.outboxcdc.stack.StackProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import static org.awaitility.Awaitility.await;
  * The commands that use a pipeline which runs already, as the services of a compose file do. What would break: a writer
  * or a consumer that somebody has to start again, or that counts an event twice.
  */
+@Tag("full")
 class RunningPipelineIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -168,6 +170,7 @@ class RunningPipelineIT {
     }
 
     @Test
+    @Tag("smoke")
     void tailShowsWhyAnEventIsADeadLetterAndNotWhatIsInIt() throws Exception {
         new OutboxTable(pipeline.stack().postgres())
                 .insertUnchecked(OutboxRow.of("a/b").key("k7").payload("{\"card\": \"not-to-be-shown\"}"));

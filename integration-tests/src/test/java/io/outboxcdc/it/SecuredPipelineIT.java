@@ -8,6 +8,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,8 @@ import static org.awaitility.Awaitility.await;
 
 /** What would break: a page on security that leaves out a right, or a program that cannot enter a cluster that it secures. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@RequiresProgram("openssl")
+@Tag("ci")
 class SecuredPipelineIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);

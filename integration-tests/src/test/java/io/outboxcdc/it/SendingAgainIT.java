@@ -1,8 +1,6 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -13,6 +11,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
@@ -30,18 +29,19 @@ import static org.awaitility.Awaitility.await;
  * {@code slot recreate} asks Kafka what need not be sent again. What would break: an event is left out that no consumer has got, or an old
  * one has the last word in its topic.
  */
+@Tag("ci")
 class SendingAgainIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);
     private static final String EVENTS = "outbox.event.";
 
-    private static OutboxPipeline pipeline;
+    private static SharedPipeline pipeline;
     private static OutboxTable outbox;
     private static Topics topics;
 
     @BeforeAll
     static void start() {
-        pipeline = OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        pipeline = SharedPipeline.start();
         outbox = new OutboxTable(pipeline.stack().postgres());
         topics = new Topics(pipeline.stack());
     }

@@ -1,12 +1,11 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
@@ -26,6 +25,7 @@ import static org.awaitility.Awaitility.await;
  * The operator's commands on a pipeline that runs. What would break: events are given up unsaid, or a connector goes on from
  * an offset that its slot has left behind.
  */
+@Tag("ci")
 class SlotCommandsIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -36,13 +36,13 @@ class SlotCommandsIT {
     private static final int REFUSED = 1;
     private static final int WRONG_ARGUMENTS = 2;
 
-    private static OutboxPipeline pipeline;
+    private static SharedPipeline pipeline;
     private static OutboxTable outbox;
     private static Topics topics;
 
     @BeforeAll
     static void start() {
-        pipeline = OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        pipeline = SharedPipeline.start();
         outbox = new OutboxTable(pipeline.stack().postgres());
         topics = new Topics(pipeline.stack());
     }
@@ -167,6 +167,7 @@ class SlotCommandsIT {
     }
 
     @Test
+    @Tag("smoke")
     void whatALostSlotHadNotDeliveredIsSentAgainByOneCommand() throws Exception {
         topics.await("outbox.event.again", outbox.insert(OutboxRow.of("again").key("before")), SOON);
         connect().stop(OutboxPipeline.CONNECTOR);

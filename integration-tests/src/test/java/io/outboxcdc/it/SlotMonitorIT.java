@@ -38,6 +38,7 @@ import static org.awaitility.Awaitility.await;
  * Faults that are really there, on a real pipeline, and what the monitor makes of them. What would break: a person who is
  * called at night is sent to the wrong place, or is not called.
  */
+@Tag("full")
 class SlotMonitorIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -61,7 +62,7 @@ class SlotMonitorIT {
 
     @BeforeAll
     static void start() throws Exception {
-        watched = WatchedPipeline.start(folder, SETTINGS);
+        watched = WatchedPipeline.startOwn(folder, SETTINGS);
         // A frozen worker is let go soon, and not before some samples have seen it.
         watched.execute("ALTER SYSTEM SET wal_sender_timeout = '20s'");
         watched.execute("SELECT pg_reload_conf()");

@@ -11,6 +11,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 /** The page in a real browser on a live pipeline. CI has a Chromium; whoever has none sees the tests skipped. */
+@Tag("ci")
 class SlotMonitorPageIT {
 
     private static final int PHONE_WIDTH = 360;
@@ -75,6 +77,7 @@ class SlotMonitorPageIT {
     }
 
     @Test
+    @Tag("smoke")
     void itShowsTheSlotItsCauseItsChartAndTheConnector() {
         try (BrowserContext context = browser.newContext()) {
             Page page = open(context);

@@ -4,6 +4,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * With exactly once a batch is one Kafka transaction, and the task fails when that expires. A quota stands for all that makes
  * a batch slow, a thin line or a busy machine as well, since it is as slow on every machine.
  */
+@Tag("full")
 class SlowBrokerIT {
 
     private static final String TASKS_PRODUCER = "connector-producer-outbox-0";

@@ -1,10 +1,8 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.GivenDatabaseConsent;
-import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -25,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** From the stock router to ours and back on a live connector, as the how-to says, while events are written. */
+@Tag("ci")
 class StockRouterSwitchIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -58,8 +57,7 @@ class StockRouterSwitchIT {
     void noEventIsLostDoubledOrChangedByTheSwitchAndTheWayBack() throws Exception {
         ExecutorService writer = Executors.newSingleThreadExecutor();
         AtomicBoolean written = new AtomicBoolean();
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                        TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector();
                 Topics topics = new Topics(pipeline.stack().bootstrapServers());
                 WorkerMetrics metrics = WorkerMetrics.of(pipeline.stack().connectProcess())) {
             OutboxTable database = new OutboxTable(pipeline.stack().postgres());
@@ -123,7 +121,7 @@ class StockRouterSwitchIT {
         await().atMost(SOON).until(() -> topics.idsOf(TOPIC).size() > before + 50);
     }
 
-    private static boolean hasReadFromTheLastCommit(OutboxPipeline pipeline) throws IOException {
+    private static boolean hasReadFromTheLastCommit(SharedPipeline pipeline) throws IOException {
         return Files.readString(pipeline.stack().connectProcess().log()).contains("Reading from the last commit");
     }
 

@@ -6,6 +6,7 @@ import io.outboxcdc.it.kubernetes.Resources;
 import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StartupProgress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** A worker as the resources for Strimzi make it, without Kubernetes. What would break: the first event on a cluster. */
+@Tag("full")
 class StrimziWorkerIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -37,7 +39,9 @@ class StrimziWorkerIT {
         String connector = "debezium-connector-postgres";
         Files.createSymbolicLink(
                 artifact.resolve(connector),
-                TestHome.path().resolve("dev/local-stack/target/runtime/plugins").resolve(connector));
+                TestHome.path()
+                        .resolve("dev/local-stack/target/runtime/plugins")
+                        .resolve(connector));
         settings.put("plugin.path", plugins.toString());
 
         try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(

@@ -17,7 +17,9 @@ public final class TestHome {
         return System.getProperty("outbox.version");
     }
 
+    /** For a stack of the test's own, which takes the place of an idle shared one. */
     public static StackOptions options() {
+        SharedPipeline.stopIdle();
         return StackOptions.of(path());
     }
 }

@@ -10,6 +10,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.Map;
 import static org.awaitility.Awaitility.await;
 
 /** What exactly once rests upon: whoever reads committed records gets to see all of them. */
+@Tag("full")
 class TransactionEndIT {
 
     private static final String TOPIC = "without-a-leader";
@@ -33,7 +35,7 @@ class TransactionEndIT {
      */
     @Test
     void whatIsCommittedWhileAPartitionHasNoLeaderIsReadWhenItHasOneAgain() throws Exception {
-        StackOptions options = TestHome.options().withSize(new StackSize(3, 1));
+        StackOptions options = TestHome.options().withSize(new StackSize(3, 0));
         try (LocalStack stack = LocalStack.start(options, StartupProgress.SILENT)) {
             Map<String, Object> client = Map.of("bootstrap.servers", stack.bootstrapServers());
             StackProcess broker = stack.brokers().get(ITS_BROKER - 1);

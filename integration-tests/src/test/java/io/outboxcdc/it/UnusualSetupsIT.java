@@ -3,12 +3,10 @@ package io.outboxcdc.it;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStatus;
-import io.outboxcdc.stack.GivenDatabaseConsent;
-import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +31,7 @@ import static org.awaitility.Awaitility.await;
  * Set-ups that people have and that we do not ship, on a real worker, all side by side: what reaches the router only there
  * makes no event too many, loses none and stops nothing.
  */
+@Tag("full")
 class UnusualSetupsIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -40,14 +39,13 @@ class UnusualSetupsIT {
     private static final String DEAD_LETTERS = "outbox.dead-letter";
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private static OutboxPipeline pipeline;
+    private static SharedPipeline pipeline;
     private static OutboxTable database;
     private static Topics topics;
 
     @BeforeAll
     static void start() {
-        pipeline = OutboxPipeline.startWithoutConnector(
-                TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        pipeline = SharedPipeline.startWithoutConnector();
         database = new OutboxTable(pipeline.stack().postgres());
         topics = new Topics(pipeline.stack().bootstrapServers());
     }

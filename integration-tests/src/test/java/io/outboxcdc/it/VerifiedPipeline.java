@@ -1,9 +1,7 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -32,7 +30,7 @@ abstract class VerifiedPipeline {
     static final Duration RUN = Duration.ofMinutes(5);
     static final String SECRET_PAYLOAD = "{\"card\": \"4111-not-to-be-shown\"}";
 
-    static OutboxPipeline pipeline;
+    static SharedPipeline pipeline;
     static OutboxTable outbox;
 
     @TempDir
@@ -40,7 +38,7 @@ abstract class VerifiedPipeline {
 
     @BeforeAll
     static void startPipeline() throws SQLException {
-        pipeline = OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        pipeline = SharedPipeline.start();
         outbox = new OutboxTable(pipeline.stack().postgres());
         outbox.execute("ALTER ROLE " + MONITOR + " PASSWORD '" + PASSWORD + "'");
     }

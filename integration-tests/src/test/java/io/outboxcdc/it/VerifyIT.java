@@ -39,11 +39,13 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The check of a running pipeline, on pipelines that are sound and on such as were made to lose events. What would break:
  * trust in a check that sees nothing.
  */
+@Tag("ci")
 class VerifyIT extends VerifiedPipeline {
 
     private static final int NOT_CHECKED = 1;
 
     @Test
+    @Tag("smoke")
     void aSoundPipelineIsCleanByCommitTimeAndByTheWritersCounter() throws Exception {
         writeOrders(500);
 
@@ -95,6 +97,7 @@ class VerifyIT extends VerifiedPipeline {
 
     @Test
     @Tag("also-faults")
+    @Tag("smoke")
     void rowsThatASlotAdvancedByHandSkipsAreLostByTheirIds() throws Exception {
         insertAndAwait(OutboxRow.of("advanced"));
         List<String> skipped = insertBehindTheSlot("advanced", 3);

@@ -1,5 +1,6 @@
 package io.outboxcdc.it;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The check while upkeep takes partitions off the outbox. What would break: rows that nobody compared pass for delivered. */
+@Tag("full")
 class VerifyTakenOffPartitionsIT extends VerifiedPipeline {
 
     /** What would break: the rows that were never delivered are in no query of the outbox any more, and all is said to be clean. */

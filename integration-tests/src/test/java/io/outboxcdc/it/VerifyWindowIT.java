@@ -1,5 +1,6 @@
 package io.outboxcdc.it;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import static io.outboxcdc.it.VerifyRun.NOT_CLEAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The check of a span of time. What would break: a fault that belongs to no window. */
+@Tag("full")
 class VerifyWindowIT extends VerifiedPipeline {
 
     /** Only then are the topics read a second time, from their beginnings. */

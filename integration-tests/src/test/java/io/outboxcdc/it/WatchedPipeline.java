@@ -58,24 +58,42 @@ final class WatchedPipeline implements AutoCloseable {
     private static final int FIRST_REFUSAL = 400;
 
     private final OutboxPipeline pipeline;
+    private final Runnable release;
     private final HttpServer webhook;
     private final List<JsonNode> messages;
     private final HttpClient client = HttpClient.newHttpClient();
     private final SlotMonitor monitor;
 
-    private WatchedPipeline(OutboxPipeline pipeline, HttpServer webhook, List<JsonNode> messages, SlotMonitor monitor) {
+    private WatchedPipeline(
+            OutboxPipeline pipeline,
+            Runnable release,
+            HttpServer webhook,
+            List<JsonNode> messages,
+            SlotMonitor monitor) {
         this.pipeline = pipeline;
+        this.release = release;
         this.webhook = webhook;
         this.messages = messages;
         this.monitor = monitor;
     }
 
     static WatchedPipeline start(Path folder, Map<String, String> settings) throws Exception {
+        SharedPipeline shared = SharedPipeline.start();
+        return watch(shared.pipeline(), shared::close, folder, settings);
+    }
+
+    /** On a stack of its own, for tests that freeze the broker or change the worker. */
+    static WatchedPipeline startOwn(Path folder, Map<String, String> settings) throws Exception {
         // For so long a task that Kafka has left alone keeps its slot. By the stack's 10 s it could be gone before its
         // alert was told.
         Map<String, String> worker = Map.of("task.shutdown.graceful.timeout.ms", "60000");
         OutboxPipeline pipeline = OutboxPipeline.start(
                 TestHome.options().withWorkerSettings(worker), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        return watch(pipeline, pipeline::close, folder, settings);
+    }
+
+    private static WatchedPipeline watch(
+            OutboxPipeline pipeline, Runnable release, Path folder, Map<String, String> settings) throws Exception {
         HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         List<JsonNode> messages = new CopyOnWriteArrayList<>();
         webhook.createContext("/", exchange -> {
@@ -86,7 +104,7 @@ final class WatchedPipeline implements AutoCloseable {
         webhook.start();
         execute(pipeline, "ALTER ROLE outbox_monitor PASSWORD '" + SECRET + "'");
         Path configuration = configure(folder, settings, pipeline, webhook);
-        return new WatchedPipeline(pipeline, webhook, messages, monitor(configuration));
+        return new WatchedPipeline(pipeline, release, webhook, messages, monitor(configuration));
     }
 
     /** Starts a monitor by such a file. Returns when it has taken a sample. */
@@ -312,6 +330,6 @@ final class WatchedPipeline implements AutoCloseable {
     public void close() {
         monitor.close();
         webhook.stop(0);
-        pipeline.close();
+        release.run();
     }
 }

@@ -3,6 +3,7 @@ package io.outboxcdc.upstream;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -14,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Debezium's tests of its router behind its PostgreSQL connector, on a real PostgreSQL. What would break: records of a
  * real connector that only a hand-made record resembles.
  */
+@Tag("ci")
 class ConnectorTestsIT {
 
     private static final int TESTS = 9;

@@ -146,12 +146,12 @@ public final class LocalStack implements AutoCloseable {
 
     /** Where the REST interface of Kafka Connect is; with several workers that of the first. */
     public URI connectUrl() {
-        return workers.get(0).url();
+        return firstWorker().url();
     }
 
     /** The REST interface of Kafka Connect; with several workers that of the first. */
     public ConnectRest connect() {
-        return workers.get(0).rest();
+        return firstWorker().rest();
     }
 
     /** The PostgreSQL server; empty when one was given. */
@@ -171,7 +171,7 @@ public final class LocalStack implements AutoCloseable {
 
     /** The first Connect worker, which is the only one unless more were asked for. */
     public StackProcess connectProcess() {
-        return workers.get(0).process();
+        return firstWorker().process();
     }
 
     /** All Connect workers. */
@@ -194,6 +194,12 @@ public final class LocalStack implements AutoCloseable {
             // The JVM is on its way down; the hook finds nothing left to do.
             return;
         }
+    }
+
+    private StackWorker firstWorker() {
+        return workers.stream()
+                .findFirst()
+                .orElseThrow(() -> new StackException("This stack was started without a Connect worker."));
     }
 
     /** In the order in which they can be stopped. */

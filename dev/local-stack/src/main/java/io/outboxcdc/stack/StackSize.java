@@ -11,11 +11,12 @@ public record StackSize(int brokers, int workers) {
 
     private static final int MOST_REPLICAS = 3;
 
-    /** Refuses a stack without a broker or a worker. */
+    /** Refuses a stack without a broker. One without a worker is enough for the polling relay. */
     public StackSize {
-        if (brokers < 1 || workers < 1) {
+        if (brokers < 1 || workers < 0) {
             throw new StackException(
-                    "A stack needs a broker and a worker; %d and %d were asked for.".formatted(brokers, workers));
+                    "A stack needs at least one broker and zero or more workers; %d and %d were asked for."
+                            .formatted(brokers, workers));
         }
     }
 

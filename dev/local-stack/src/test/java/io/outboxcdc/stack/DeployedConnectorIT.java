@@ -2,6 +2,7 @@ package io.outboxcdc.stack;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -11,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** A connector in a stack: by way of the REST interface, with the database that the worker's environment names. */
+@Tag("full")
 class DeployedConnectorIT {
 
     private static final Duration BOUND = Duration.ofMinutes(3);

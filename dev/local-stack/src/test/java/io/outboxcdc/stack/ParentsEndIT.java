@@ -1,5 +1,6 @@
 package io.outboxcdc.stack;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.BufferedReader;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Whatever ends the JVM that started a stack: no process and no temporary folder outlives it. */
+@Tag("full")
 class ParentsEndIT {
 
     private static final Duration BOUND = Duration.ofMinutes(3);

@@ -1,6 +1,7 @@
 package io.outboxcdc.stack;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ class RefusedStartIT {
     }
 
     @Test
+    @Tag("full")
     void aPartThatDiesIsReportedWithTheEndOfItsLog(@TempDir Path home) throws IOException {
         List<String> built = List.of("dev/local-broker/target", "dev/local-stack/target");
         for (String folder : built) {

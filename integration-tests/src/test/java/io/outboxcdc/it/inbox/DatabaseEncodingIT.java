@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.outboxcdc.client.inbox.MessageHandler;
 import io.outboxcdc.it.sql.ScriptFolder;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** An inbox in a database that is not in UTF-8. What would break: one character that it does not have stops every message. */
+@Tag("full")
 class DatabaseEncodingIT extends ConsumerFixture {
 
     @Test

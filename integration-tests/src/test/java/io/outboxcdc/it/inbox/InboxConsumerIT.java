@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.outboxcdc.client.inbox.InboxCounts;
 import io.outboxcdc.client.inbox.MessageHandler;
 import io.outboxcdc.stack.StackProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.PreparedStatement;
@@ -15,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** What would break: an effect that is missing, there twice or out of order. */
+@Tag("ci")
 class InboxConsumerIT extends ConsumerFixture {
 
     @Test

@@ -1,11 +1,9 @@
 package io.outboxcdc.it.inbox;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.outboxcdc.it.TestHome;
-import io.outboxcdc.stack.GivenDatabaseConsent;
+import io.outboxcdc.it.SharedPipeline;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -43,13 +41,13 @@ final class InboxStack implements AutoCloseable {
             CREATE TABLE IF NOT EXISTS public.effect (
                 seq bigint GENERATED ALWAYS AS IDENTITY, consumer text, key text, message_id text, n int)""";
 
-    private final OutboxPipeline pipeline;
+    private final SharedPipeline pipeline;
     private final HikariDataSource pool;
     private final Admin admin;
     private final KafkaProducer<byte[], byte[]> producer;
     private final Queue<Future<RecordMetadata>> sent = new ConcurrentLinkedQueue<>();
 
-    private InboxStack(OutboxPipeline pipeline) {
+    private InboxStack(SharedPipeline pipeline) {
         this.pipeline = pipeline;
         Properties kafka = new Properties();
         kafka.put("bootstrap.servers", pipeline.stack().bootstrapServers());
@@ -63,15 +61,14 @@ final class InboxStack implements AutoCloseable {
     }
 
     static InboxStack start() throws SQLException {
-        return start(OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT));
+        return start(SharedPipeline.start());
     }
 
     static InboxStack startWithoutConnector() throws SQLException {
-        return start(OutboxPipeline.startWithoutConnector(
-                TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT));
+        return start(SharedPipeline.startWithoutConnector());
     }
 
-    private static InboxStack start(OutboxPipeline pipeline) throws SQLException {
+    private static InboxStack start(SharedPipeline pipeline) throws SQLException {
         InboxStack stack = new InboxStack(pipeline);
         stack.execute(EFFECTS);
         // A process that hangs must not hold its claims for ever.

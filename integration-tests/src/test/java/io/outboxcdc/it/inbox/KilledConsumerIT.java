@@ -19,6 +19,7 @@ import static org.awaitility.Awaitility.await;
  * From the writer's transaction to the consumer's, while processes die. What would break: the one promise that the whole
  * project is for.
  */
+@Tag("full")
 class KilledConsumerIT {
 
     private static final Duration LATER = Duration.ofMinutes(5);

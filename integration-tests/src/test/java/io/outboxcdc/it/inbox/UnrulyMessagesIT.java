@@ -8,6 +8,7 @@ import io.outboxcdc.client.inbox.RetryPolicy;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.TopicConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** What would break: a message that takes more than itself down, be it a session, a thread, or the time of all others. */
+@Tag("full")
 class UnrulyMessagesIT extends ConsumerFixture {
 
     private static final String STORED = """

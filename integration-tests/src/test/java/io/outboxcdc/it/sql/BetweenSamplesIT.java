@@ -12,6 +12,7 @@ import io.outboxcdc.monitor.sample.Sampler;
 import io.outboxcdc.monitor.sample.Snapshot;
 import io.outboxcdc.monitor.sample.Sources;
 import io.outboxcdc.stack.sql.OutboxSql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,6 +34,7 @@ import static org.awaitility.Awaitility.await;
  * What has become of a server and its slot from one sample to the next, as the monitor sees it with pg_monitor alone. What would break:
  * events are skipped, and nobody is told; or somebody is called after each restart.
  */
+@Tag("full")
 class BetweenSamplesIT {
 
     private static final String READ = "SELECT count(*) FROM pg_logical_slot_get_binary_changes('outbox', NULL, NULL,"

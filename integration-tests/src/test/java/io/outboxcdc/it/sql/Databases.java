@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,13 +24,16 @@ final class Databases implements BeforeEachCallback, AfterEachCallback {
     private static final Map<String, String> LOGICAL =
             Map.of("wal_level", "logical", "synchronous_commit", "on", "max_prepared_transactions", "2");
 
+    /** Not in JUnit's store, which Failsafe closes after each class when it forks. They stop with the JVM. */
+    private static final Map<PostgresVersion, Server> SHARED = new EnumMap<>(PostgresVersion.class);
+
     private final List<TestDatabase> open = new ArrayList<>();
 
     private @Nullable ExtensionContext context;
 
     /** A server with {@code wal_level = logical}. */
     TestDatabase create(PostgresVersion version) throws SQLException {
-        return create(version, LOGICAL);
+        return createOn(SHARED.computeIfAbsent(version, key -> new Server(start(version, LOGICAL), new ArrayList<>())));
     }
 
     TestDatabase create(PostgresVersion version, Map<String, String> serverSettings) throws SQLException {
@@ -40,6 +44,10 @@ final class Databases implements BeforeEachCallback, AfterEachCallback {
                         version + " " + serverSettings,
                         key -> new Server(start(version, serverSettings), new ArrayList<>()),
                         Server.class);
+        return createOn(server);
+    }
+
+    private TestDatabase createOn(Server server) throws SQLException {
         TestDatabase database = server.database(open);
         open.add(database);
         return database;

@@ -4,13 +4,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.sql.SQLException;
 
-/** Tests that run on each PostgreSQL, every one in an empty database of its own. */
+/** Tests that run on each selected PostgreSQL version, every one in an empty database of its own. */
 @ParameterizedClass
-@EnumSource(PostgresVersion.class)
+@MethodSource("io.outboxcdc.it.sql.PostgresVersion#selected")
 abstract class EachPostgresVersion {
 
     @RegisterExtension

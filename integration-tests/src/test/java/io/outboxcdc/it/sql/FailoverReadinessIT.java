@@ -12,6 +12,7 @@ import io.outboxcdc.monitor.core.ServerFacts;
 import io.outboxcdc.monitor.read.DatabaseTarget;
 import io.outboxcdc.monitor.read.PostgresReader;
 import io.outboxcdc.stack.sql.OutboxSql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import static org.awaitility.Awaitility.await;
  * Whether a slot would survive a failover, asked of a primary and its real standby. What would break: the standby is
  * promoted, the slot is not there, and nobody was told before.
  */
+@Tag("full")
 class FailoverReadinessIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);

@@ -6,6 +6,7 @@ import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import static org.awaitility.Awaitility.await;
  * A small volume, a slot that nobody reads, a steady load: when will the disk be full, and what keeps the database up? What
  * would break: PostgreSQL stops when the disk is full, and does not start again.
  */
+@Tag("full")
 class ForecastIT {
 
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(5);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.stream.Stream;
 
 /** The versions that the scripts are for. Their binaries are copied by the build, one folder each. */
 public enum PostgresVersion implements PgBinaryResolver {
@@ -27,6 +28,12 @@ public enum PostgresVersion implements PgBinaryResolver {
 
     PostgresVersion(int major) {
         this.major = major;
+    }
+
+    /** Those of {@code -Dpostgres.versions=14,18}; by default the newest. */
+    static Stream<PostgresVersion> selected() {
+        return Stream.of(System.getProperty("postgres.versions", "18").split(",", -1))
+                .map(major -> valueOf("PG" + major.strip()));
     }
 
     public boolean isAtLeast(int other) {

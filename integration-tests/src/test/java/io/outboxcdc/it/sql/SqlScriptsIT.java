@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.it.RequiresProgram;
 import io.outboxcdc.stack.sql.AppliedScript;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.flywaydb.core.Flyway;
@@ -131,9 +132,8 @@ class SqlScriptsIT extends EachPostgresVersion {
     }
 
     @Test
+    @RequiresProgram("psql")
     void psqlAppliesThemTwice() throws IOException, InterruptedException, SQLException {
-        assumeThat(psqlIsInstalled()).as("psql is on the path").isTrue();
-
         for (int round = 0; round < 2; round++) {
             for (String name : ScriptFolder.all()) {
                 Path script = TestDatabase.SCRIPTS.resolve(name);
@@ -202,13 +202,5 @@ class SqlScriptsIT extends EachPostgresVersion {
                 database.name(),
                 "-f",
                 script.toString());
-    }
-
-    private static boolean psqlIsInstalled() throws InterruptedException {
-        try {
-            return new ProcessBuilder("psql", "--version").start().waitFor() == 0;
-        } catch (IOException e) {
-            return false;
-        }
     }
 }
