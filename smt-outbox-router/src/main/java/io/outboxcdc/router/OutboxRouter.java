@@ -15,7 +15,6 @@ import io.outboxcdc.router.internal.metrics.LocalCounts;
 import io.outboxcdc.router.internal.metrics.RouterMetric;
 import io.outboxcdc.router.internal.route.DeadLetterRecord;
 import io.outboxcdc.router.internal.route.EventRules;
-import io.outboxcdc.router.internal.route.RecordTime;
 import io.outboxcdc.router.internal.route.UnexpectedError;
 import io.outboxcdc.router.internal.route.Verdict;
 import org.apache.kafka.common.config.ConfigDef;
@@ -159,7 +158,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
                     DeadLetterRecord.message(letter) + " To send such rows to a dead-letter topic instead," + " set "
                             + RouterOption.ON_INVALID.key + " to " + Choice.OnInvalidEvent.DEAD_LETTER.text() + ".");
         }
-        DeadLetterRecord dead = DeadLetterRecord.of(letter, settings.maxRecordBytes());
+        DeadLetterRecord dead = DeadLetterRecord.of(letter, settings, clock.millis());
         if (letter.event().isMessage() && !dead.complete()) {
             throw new DataException(DeadLetterRecord.message(letter)
                     + " A logical message is in no table, and this one is too large for a dead letter: raise "
@@ -173,7 +172,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
                 dead.key(),
                 EventHeader.TEXT,
                 dead.value(),
-                RecordTime.safe(letter.event(), clock.millis()),
+                dead.timestamp(),
                 dead.headers());
     }
 

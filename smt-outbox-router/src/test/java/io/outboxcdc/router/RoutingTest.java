@@ -130,7 +130,7 @@ class RoutingTest {
 
     @Test
     void routesAreRememberedWithinABound() {
-        Topics topics = new Topics(Pattern.compile("(.*)"), "$1", Set.of(), "dead");
+        Topics topics = new Topics(Pattern.compile("(.*)"), "$1", Set.of(), "dead", Integer.MAX_VALUE);
 
         for (int i = 0; i < 10_000; i++) {
             topics.of("type" + i);

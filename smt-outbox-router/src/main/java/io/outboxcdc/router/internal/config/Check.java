@@ -33,7 +33,7 @@ public final class Check implements ConfigDef.Validator {
             "a URI reference such as /shop or https://shop.example/orders", value -> CloudEvents.isUri(value, false));
     static final Check PREFIX = text("a prefix that is not blank", value -> !value.isBlank());
     static final Check BYTES = new Check("a whole number of bytes, 1 or more", value -> ((Integer) value) >= 1);
-    static final Check PARTITIONS = new Check("a whole number, 1 or more", value -> ((Integer) value) >= 1);
+    static final Check COUNT = new Check("a whole number, 1 or more", value -> ((Integer) value) >= 1);
     static final Check NAMES = list("a comma-separated list without empty entries", entry -> !entry.isBlank());
     static final Check PLACEMENTS = list(
             "a comma-separated list of column:placement or column:placement:alias, where placement is header, envelope or"

@@ -24,9 +24,6 @@ import java.util.regex.PatternSyntaxException;
  */
 final class Contradiction implements ConfigDef.Recommender {
 
-    /** A reference to a group, as {@link Matcher#appendReplacement} reads it. */
-    private static final Pattern REFERENCE = Pattern.compile("(?<!\\\\)\\$(\\{\\w+}|\\d)");
-
     private static final Map<RouterOption, Contradiction> ALL = Map.of(
             RouterOption.TOPIC_REPLACEMENT, new Contradiction(Check.ANY, Contradiction::inReplacement),
             RouterOption.ALLOW_LIST, new Contradiction(Check.NAMES, Contradiction::inAllowList),
@@ -77,7 +74,7 @@ final class Contradiction implements ConfigDef.Recommender {
             return Optional.of("accepted: a topic name with references to groups of " + RouterOption.TOPIC_REGEX.key
                     + ", which is " + regex.get().pattern() + " (" + e.getMessage() + ")");
         }
-        boolean refersToGroup = REFERENCE.matcher(replacement).find();
+        boolean refersToGroup = Topics.GROUP_REFERENCE.matcher(replacement).find();
         boolean legal = fixedPart.length() <= TopicName.MAX_LENGTH
                 && fixedPart.chars().allMatch(TopicName::isLegal)
                 && (refersToGroup || TopicName.isLegal(fixedPart));
@@ -109,7 +106,7 @@ final class Contradiction implements ConfigDef.Recommender {
     /** The aggregate type whose topic would be this one, as far as the fixed text around a single group tells. */
     private static Optional<String> typeOf(String topic, Map<String, Object> values) {
         String replacement = text(values, RouterOption.TOPIC_REPLACEMENT);
-        Matcher reference = REFERENCE.matcher(replacement);
+        Matcher reference = Topics.GROUP_REFERENCE.matcher(replacement);
         if (!reference.find()) {
             return Optional.of("any").filter(any -> replacement.equals(topic));
         }
@@ -172,8 +169,12 @@ final class Contradiction implements ConfigDef.Recommender {
             return Optional.empty();
         }
         return regexOf(values)
-                .map(regex ->
-                        new Topics(regex, text(values, RouterOption.TOPIC_REPLACEMENT), Set.of(), deadLetters(values)));
+                .map(regex -> new Topics(
+                        regex,
+                        text(values, RouterOption.TOPIC_REPLACEMENT),
+                        Set.of(),
+                        deadLetters(values),
+                        Integer.MAX_VALUE));
     }
 
     private static Optional<Pattern> regexOf(Map<String, Object> values) {

@@ -174,6 +174,15 @@ public enum RouterOption {
             MEDIUM,
             "The aggregate types that are events. When set, a row of any other is a dead letter, so that a typo makes no"
                     + " topic. Compared exactly."),
+    MAX_TOPICS(
+            "route.topic.max.count",
+            Group.ROUTER,
+            "Maximum number of event topics",
+            OptionKind.number(Check.COUNT),
+            MEDIUM,
+            "Maximum number of event topics. A row that needs one more becomes a dead letter. With OutboxConnector, all existing"
+                    + " topics that match route.topic.replacement count, and a row for an existing topic is always accepted. With the"
+                    + " stock connector, only topics used since the task started count. By default there is no limit."),
     TOMBSTONES(
             "route.tombstone.on.empty.payload",
             Group.ROUTER,
@@ -255,7 +264,7 @@ public enum RouterOption {
             "topic.partitions",
             Group.SAFETY,
             "Partitions of event topics",
-            OptionKind.number(Check.PARTITIONS),
+            OptionKind.number(Check.COUNT),
             MEDIUM,
             "How many partitions every event topic has. Set it when a column names the partition: a row that names one beyond"
                     + " is a dead letter then. When not set, Kafka's producer waits for that partition for ever, and all"

@@ -27,6 +27,9 @@ public enum DeadLetterReason {
             "The topic made of the aggregate type differs from one in use only by '.' and '_', so Kafka refuses to make it.",
             "Name the aggregate types that may have a topic in route.topic.allow.list: that keeps such types out always, and the"
                     + " router knows only the topics since its last start. Use one of the two characters in aggregate types."),
+    TOO_MANY_TOPICS(
+            "The row needs a new topic, and route.topic.max.count is reached.",
+            "Fix the writer, create the topic yourself or raise the limit, then redrive."),
     KEY_MISSING(
             "The key column is NULL or blank, so the event would lose its place among those of its aggregate.",
             "Find the writer; add the checks of the supplied table. Write the event again with its aggregate id."),

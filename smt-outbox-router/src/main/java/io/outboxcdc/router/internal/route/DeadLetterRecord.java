@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.route;
 
+import io.outboxcdc.router.internal.config.Settings;
 import io.outboxcdc.router.internal.decode.Column;
 import io.outboxcdc.router.internal.decode.OutboxEvent;
 import io.outboxcdc.router.internal.decode.SourcePosition;
@@ -14,11 +15,12 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
  * The record that stands for a row which makes no legal event. It can always be sent: its topic and time are legal, and
- * what would make it larger than {@code max.record.bytes} is left out, the payload first.
+ * what would make it larger than {@code max.record.bytes} or its topic's limit is left out, the payload first.
  *
  * @param keySchema the key column's, null without a key
  * @param key       the event's key; null when it has none, or one so large that it would not leave room for the rest
@@ -27,7 +29,12 @@ import java.util.stream.Collectors;
  * @param complete  whether the value holds every column
  */
 public record DeadLetterRecord(
-        @Nullable Schema keySchema, @Nullable Object key, String value, Headers headers, boolean complete) {
+        @Nullable Schema keySchema,
+        @Nullable Object key,
+        String value,
+        Headers headers,
+        @Nullable Long timestamp,
+        boolean complete) {
 
     private static final String OMITTED = "_omitted_bytes";
 
@@ -39,18 +46,26 @@ public record DeadLetterRecord(
 
     private static final int LONGEST_ID_IN_MESSAGE = 64;
 
-    public static DeadLetterRecord of(Verdict.DeadLetter letter, int maxBytes) {
+    public static DeadLetterRecord of(Verdict.DeadLetter letter, Settings settings, long now) {
+        RecordLimits limits = RecordLimits.of(settings, settings.deadLetterTopic());
+        int maxBytes = limits.maxBytes();
         OutboxEvent event = letter.event();
         Object key = event.key();
-        boolean withKey = key != null && !EventRules.isBlank(key) && RecordSize.of(key) <= share(maxBytes);
+        Schema keySchema = event.table().key().schema();
+        if (key == null || EventRules.isBlank(key) || RecordSize.of(key) > share(maxBytes)) {
+            // A compacted topic rejects a record without a key, and would keep only one of those that share a key.
+            key = limits.ofTopic().compacted() ? UUID.randomUUID().toString() : null;
+            keySchema = key == null ? null : Schema.STRING_SCHEMA;
+        }
         Headers headers = headers(letter, maxBytes);
-        long taken = RecordSize.of(headers) + (withKey ? RecordSize.of(key) : 0);
+        long taken = RecordSize.of(headers) + RecordSize.of(key);
         Map<String, String> members = members(event, maxBytes - taken);
         return new DeadLetterRecord(
-                withKey ? event.table().key().schema() : null,
-                withKey ? key : null,
+                keySchema,
+                key,
                 render(members),
                 headers,
+                RecordTime.safe(event, now, limits.ofTopic()),
                 members.size() == event.table().all().size());
     }
 

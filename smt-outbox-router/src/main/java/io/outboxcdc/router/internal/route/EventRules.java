@@ -1,7 +1,6 @@
 package io.outboxcdc.router.internal.route;
 
 import io.outboxcdc.router.internal.config.Placement;
-import io.outboxcdc.router.internal.config.RouterOption;
 import io.outboxcdc.router.internal.config.Settings;
 import io.outboxcdc.router.internal.decode.Column;
 import io.outboxcdc.router.internal.decode.OutboxEvent;
@@ -62,6 +61,8 @@ public final class EventRules {
         if (route instanceof Topics.Refused refused) {
             return deadLetter(event, refused.reason(), table.aggregateType(), refused.why());
         }
+        Topics.To to = (Topics.To) route;
+        RecordLimits limits = RecordLimits.of(settings, to.topic());
         Object key = event.key();
         if (key == null || isBlank(key)) {
             return deadLetter(event, DeadLetterReason.KEY_MISSING, table.key(), "the key is NULL or blank");
@@ -78,7 +79,7 @@ public final class EventRules {
         }
         Column partitionColumn = table.partition().orElse(null);
         Number partition = partitionColumn == null ? null : (Number) partitionColumn.of(event.row());
-        if (partitionColumn != null && partition != null && !isPartition(partition)) {
+        if (partitionColumn != null && partition != null && !limits.hasPartition(partition.longValue())) {
             return deadLetter(
                     event, DeadLetterReason.PARTITION_INVALID, partitionColumn, "this is no partition of the topic");
         }
@@ -91,7 +92,7 @@ public final class EventRules {
         }
         Headers headers = headers(event, id);
         RowHeaders rowHeaders = RowHeaders.set(headers, texts, event.spanContext(), configuredHeaders);
-        RecordTime time = RecordTime.of(event, clock);
+        RecordTime time = RecordTime.of(event, clock, limits.ofTopic());
         Schema valueSchema = tombstone ? null : table.payload().schema();
         Object value = tombstone ? null : payload;
         long besidePayload = 0;
@@ -108,12 +109,13 @@ public final class EventRules {
         Optional<Verdict> refused =
                 cloudEvent == null ? Optional.empty() : addAttributes(headers, event, cloudEvent, time, valueSchema);
         if (refused.isEmpty()) {
-            refused = tooLarge(event, key, tombstone ? null : payload, besidePayload, headers);
+            refused = limits.exceededBy(key, tombstone ? null : payload, besidePayload, headers)
+                    .map(why ->
+                            new Verdict.DeadLetter(event, DeadLetterReason.RECORD_TOO_LARGE, Optional.empty(), why));
         }
         if (refused.isPresent()) {
             return refused.get();
         }
-        Topics.To to = (Topics.To) route;
         if (!to.inUse() && settings.topics().use(type) instanceof Topics.Refused taken) {
             return deadLetter(event, taken.reason(), table.aggregateType(), taken.why());
         }
@@ -150,24 +152,6 @@ public final class EventRules {
         return Optional.empty();
     }
 
-    /** Counts only what may be too large: that walks through every character. */
-    private Optional<Verdict> tooLarge(
-            OutboxEvent event, Object key, @Nullable Object payload, long besidePayload, Headers headers) {
-        long most = RecordSize.atMost(key) + RecordSize.atMost(payload) + besidePayload + RecordSize.atMost(headers);
-        if (most <= settings.maxRecordBytes()) {
-            return Optional.empty();
-        }
-        long size = RecordSize.of(key) + RecordSize.of(payload) + besidePayload + RecordSize.of(headers);
-        return size <= settings.maxRecordBytes()
-                ? Optional.empty()
-                : Optional.of(new Verdict.DeadLetter(
-                        event,
-                        DeadLetterReason.RECORD_TOO_LARGE,
-                        Optional.empty(),
-                        "the record has " + size + " bytes and " + RouterOption.MAX_BYTES.key + " is "
-                                + settings.maxRecordBytes()));
-    }
-
     /** The headers that options ask for. Names differ: options that name a header twice are refused. */
     private Headers headers(OutboxEvent event, Object id) {
         OutboxTable table = event.table();
@@ -184,10 +168,6 @@ public final class EventRules {
             headers.add(typeHeader, type, typeColumn.schema());
         }
         return headers;
-    }
-
-    private boolean isPartition(Number number) {
-        return number.longValue() >= 0 && number.longValue() <= settings.lastPartition();
     }
 
     static boolean isBlank(Object value) {

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.route;
 
 import io.outboxcdc.router.internal.decode.OutboxEvent;
 import io.outboxcdc.router.internal.decode.OutboxTable;
+import io.outboxcdc.router.internal.topic.TopicLimits;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Clock;
@@ -19,25 +20,30 @@ public record RecordTime(@Nullable Long millis, boolean isRows, boolean replaced
     /** The broker refuses later records, see its {@code message.timestamp.after.max.ms}; the producer negative ones. */
     public static final long MAX_AHEAD_MILLIS = 3_600_000;
 
-    static RecordTime of(OutboxEvent event, Clock clock) {
+    static RecordTime of(OutboxEvent event, Clock clock, TopicLimits topic) {
         OutboxTable.TimeColumn time = event.table().timestamp().orElse(null);
         Object value = time == null ? null : time.column().of(event.row());
         if (time == null || value == null) {
-            return new RecordTime(event.capturedAt(), false, false);
+            return new RecordTime(captured(event, clock, topic), false, false);
         }
         OptionalLong millis = time.format().millis(value);
-        return millis.isPresent() && isTaken(millis.getAsLong(), clock.millis())
+        return millis.isPresent() && isTaken(millis.getAsLong(), clock.millis(), topic)
                 ? new RecordTime(millis.getAsLong(), true, false)
-                : new RecordTime(event.capturedAt(), false, true);
+                : new RecordTime(captured(event, clock, topic), false, true);
     }
 
-    /** The time of a dead letter: never one that would be refused. */
-    public static @Nullable Long safe(OutboxEvent event, long now) {
+    /** The worker's own clock set it, so it can only be too old: the record waited in the connector's queue. */
+    private static @Nullable Long captured(OutboxEvent event, Clock clock, TopicLimits topic) {
+        return topic.maxAgeMillis() == Long.MAX_VALUE ? event.capturedAt() : safe(event, clock.millis(), topic);
+    }
+
+    /** The capture time, or null if the topic would reject it. */
+    static @Nullable Long safe(OutboxEvent event, long now, TopicLimits topic) {
         Long millis = event.capturedAt();
-        return millis != null && isTaken(millis, now) ? millis : null;
+        return millis != null && isTaken(millis, now, topic) ? millis : null;
     }
 
-    private static boolean isTaken(long millis, long now) {
-        return millis >= 0 && millis <= now + MAX_AHEAD_MILLIS;
+    private static boolean isTaken(long millis, long now, TopicLimits topic) {
+        return millis >= 0 && millis <= now + MAX_AHEAD_MILLIS && topic.acceptsTime(millis, now);
     }
 }

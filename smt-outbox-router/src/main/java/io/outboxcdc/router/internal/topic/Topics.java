@@ -4,16 +4,14 @@ import io.outboxcdc.router.internal.BoundedCache;
 import io.outboxcdc.router.internal.config.RouterOption;
 import io.outboxcdc.router.internal.route.DeadLetterReason;
 
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The topic of an aggregate type. Pure and thread-safe; remembers what it has worked out, since aggregate types are few.
+ * The topic of an aggregate type. Thread-safe; remembers what it has worked out, since aggregate types are few.
  */
 public final class Topics {
 
@@ -22,8 +20,8 @@ public final class Topics {
 
     private static final int TYPES_KEPT = 1_000;
 
-    /** Far more topics than a cluster's aggregate types make; beyond, colliding names are no longer looked for. */
-    private static final int TOPICS_KEPT = 10_000;
+    /** A reference to a group, as {@link Matcher#appendReplacement} reads it. */
+    public static final Pattern GROUP_REFERENCE = Pattern.compile("(?<!\\\\)\\$(\\{\\w+}|\\d)");
 
     /** What comes of an aggregate type. */
     public sealed interface Route {}
@@ -44,20 +42,21 @@ public final class Topics {
     private final BoundedCache<String, Route> known = new BoundedCache<>(TYPES_KEPT);
     // Made once: each event comes by.
     private final Function<String, Route> resolve = this::resolve;
-    private final Map<String, String> topicsByCollidingName = new ConcurrentHashMap<>();
+    private final TopicAdmission admission;
 
     /**
      * @param regex           what the whole aggregate type must match
      * @param replacement     the topic, as {@link Matcher#replaceFirst(String)} reads it
      * @param allowed         the aggregate types that are events; empty for all
      * @param deadLetterTopic the one topic that no event may go to
+     * @param maxTopics       the number of event topics at which no more are created
      */
-    public Topics(Pattern regex, String replacement, Set<String> allowed, String deadLetterTopic) {
+    public Topics(Pattern regex, String replacement, Set<String> allowed, String deadLetterTopic, int maxTopics) {
         this.regex = regex;
         this.replacement = replacement;
         this.allowed = Set.copyOf(allowed);
         this.deadLetterTopic = deadLetterTopic;
-        topicsByCollidingName.put(collidingName(deadLetterTopic), deadLetterTopic);
+        this.admission = new TopicAdmission(replacement, deadLetterTopic, maxTopics);
     }
 
     /** The topic that an event of this type would go to, unless another one has taken its name by then. */
@@ -67,7 +66,11 @@ public final class Topics {
                     DeadLetterReason.TOPIC_ILLEGAL,
                     "the aggregate type has " + aggregateType.length() + " characters, too many for a topic");
         }
-        return known.get(aggregateType, resolve);
+        Route route = known.get(aggregateType, resolve);
+        // Not cached: the operator may create or delete a topic at any time.
+        return route instanceof To to && !to.inUse()
+                ? admission.refusal(to.topic()).map(Route.class::cast).orElse(to)
+                : route;
     }
 
     private Route resolve(String aggregateType) {
@@ -107,28 +110,13 @@ public final class Topics {
         if (!(route instanceof To to) || to.inUse()) {
             return route;
         }
-        Route used = collidesWith(to.topic())
-                .<Route>map(other -> new Refused(
-                        DeadLetterReason.TOPIC_COLLIDES,
-                        "the topic made of the aggregate type and " + other + " differ only by '.' and '_'"))
-                .orElseGet(() -> new To(to.topic(), true));
+        Optional<Refused> refused = admission.reserve(to.topic());
+        if (refused.isPresent()) {
+            return refused.get();
+        }
+        Route used = new To(to.topic(), true);
         known.put(aggregateType, used);
         return used;
-    }
-
-    /** The broker refuses to make such a topic, and the task would fail: the names are one in its metrics. */
-    private Optional<String> collidesWith(String topic) {
-        String name = collidingName(topic);
-        String first = topicsByCollidingName.get(name);
-        if (first == null && topicsByCollidingName.size() < TOPICS_KEPT) {
-            first = topicsByCollidingName.putIfAbsent(name, topic);
-        }
-        return Optional.ofNullable(first).filter(other -> !other.equals(topic));
-    }
-
-    /** As {@code org.apache.kafka.common.internals.Topic} compares names. */
-    private static String collidingName(String topic) {
-        return topic.replace('.', '_');
     }
 
     /** As Kafka's RegexRouter does it, but empty where the type does not match. */

@@ -24,7 +24,7 @@ class TopicPropertyTest {
     @Property
     void anEventIsOnlyEverRoutedToATopicThatKafkaTakes(
             @ForAll("names") String type, @ForAll("replacements") String replacement) {
-        Topics topics = new Topics(Pattern.compile("(?<type>.*)"), replacement, Set.of(), "dead");
+        Topics topics = new Topics(Pattern.compile("(?<type>.*)"), replacement, Set.of(), "dead", Integer.MAX_VALUE);
 
         Topics.Route route = topics.of(type);
 

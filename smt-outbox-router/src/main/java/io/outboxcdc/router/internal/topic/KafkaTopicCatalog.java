@@ -1,0 +1,145 @@
+package io.outboxcdc.router.internal.topic;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * Reads topics and their limits from Kafka. When Kafka is unavailable or denies access, the last known values stay in effect and
+ * routing continues. For use by one thread.
+ */
+public final class KafkaTopicCatalog extends TopicCatalog {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaTopicCatalog.class);
+
+    /** Short, because the task may have a Kafka transaction open. */
+    private static final int TIMEOUT_MILLIS = 3_000;
+
+    private static final Duration LIMITS_TTL = Duration.ofSeconds(10);
+
+    /** For which topics exist: Connect creates one right after its first record is routed. */
+    private static final Duration EXISTENCE_TTL = Duration.ofSeconds(1);
+
+    private record Cached<T>(T value, long expiresNanos) {
+
+        Cached(T value, Duration ttl) {
+            this(value, System.nanoTime() + ttl.toNanos());
+        }
+
+        boolean expired() {
+            return System.nanoTime() - expiresNanos >= 0;
+        }
+    }
+
+    private final Admin admin;
+    private final Map<String, Cached<TopicLimits>> limits = new HashMap<>();
+    private Cached<Set<String>> names = new Cached<>(Set.of(), Duration.ZERO);
+    private boolean warned;
+
+    /** The caller closes the client. */
+    public KafkaTopicCatalog(Admin admin) {
+        this.admin = admin;
+    }
+
+    @Override
+    public Set<String> names() {
+        if (names.expired()) {
+            try {
+                ListTopicsOptions options =
+                        new ListTopicsOptions().listInternal(true).timeoutMs(TIMEOUT_MILLIS);
+                names = new Cached<>(admin.listTopics(options).names().get(), EXISTENCE_TTL);
+            } catch (ExecutionException | InterruptedException e) {
+                failed(e);
+                names = new Cached<>(names.value, LIMITS_TTL);
+            }
+        }
+        return names.value;
+    }
+
+    @Override
+    public TopicLimits limits(String topic) {
+        Cached<TopicLimits> cached = limits.get(topic);
+        if (cached == null) {
+            return freshLimits(topic);
+        }
+        if (!cached.expired()) {
+            return cached.value;
+        }
+        // One round trip for all topics in use, instead of one each.
+        limits.values().removeIf(other -> other.expired() && other.value.equals(TopicLimits.UNKNOWN));
+        limits.put(topic, cached);
+        read(List.copyOf(limits.keySet()));
+        return lastKnown(topic);
+    }
+
+    @Override
+    public TopicLimits freshLimits(String topic) {
+        read(List.of(topic));
+        return lastKnown(topic);
+    }
+
+    private void read(List<String> topics) {
+        Map<String, KafkaFuture<TopicDescription>> descriptions = admin.describeTopics(
+                        topics, new DescribeTopicsOptions().timeoutMs(TIMEOUT_MILLIS))
+                .topicNameValues();
+        List<ConfigResource> resources = topics.stream()
+                .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                .toList();
+        admin.describeConfigs(resources, new DescribeConfigsOptions().timeoutMs(TIMEOUT_MILLIS))
+                .values()
+                .forEach((resource, config) -> {
+                    String topic = resource.name();
+                    limits.put(
+                            topic, updated(lastKnown(topic), Objects.requireNonNull(descriptions.get(topic)), config));
+                });
+    }
+
+    private Cached<TopicLimits> updated(
+            TopicLimits old, KafkaFuture<TopicDescription> topic, KafkaFuture<Config> config) {
+        TopicLimits known = old;
+        try {
+            // In two steps: a producer may always describe its topic, but needs another ACL for the configuration.
+            known = known.withPartitions(topic.get().partitions().size());
+            known = known.with(config.get());
+        } catch (ExecutionException | InterruptedException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                return new Cached<>(TopicLimits.UNKNOWN, EXISTENCE_TTL);
+            }
+            failed(e);
+        }
+        return new Cached<>(known, LIMITS_TTL);
+    }
+
+    private TopicLimits lastKnown(String topic) {
+        Cached<TopicLimits> cached = limits.get(topic);
+        return cached == null ? TopicLimits.UNKNOWN : cached.value;
+    }
+
+    private void failed(Exception e) {
+        if (e instanceof InterruptedException) {
+            Thread.currentThread().interrupt();
+        } else if (!warned) {
+            warned = true;
+            LOG.warn(
+                    "Cannot read topic settings, so a row that its topic rejects may fail the task. Check that Kafka is available"
+                            + " and grants Describe and DescribeConfigs on the topics. Cause: {}",
+                    e.getMessage());
+        }
+    }
+}
