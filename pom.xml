@@ -20,6 +20,7 @@
 
   <modules>
     <module>smt-outbox-router</module>
+    <module>outbox-sql</module>
     <module>outbox-client</module>
     <module>service</module>
     <module>outbox-admin</module>
@@ -160,6 +161,11 @@
         <version>${opentelemetry.version}</version>
       </dependency>
 
+      <dependency>
+        <groupId>io.outboxcdc</groupId>
+        <artifactId>outbox-sql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.outboxcdc</groupId>
         <artifactId>outbox-admin</artifactId>

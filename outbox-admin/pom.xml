@@ -14,6 +14,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-sql</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

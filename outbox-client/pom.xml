@@ -12,8 +12,12 @@
   <name>Outbox CDC: client</name>
   <description>For both ends of the pipeline: the writer, the inbox, the ledger that proves what arrived.</description>
 
-  <!-- An application gets the first two. The optional ones are used when it has them. -->
+  <!-- An application gets the first three. The optional ones are used when it has them. -->
   <dependencies>
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-sql</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.fasterxml.uuid</groupId>
       <artifactId>java-uuid-generator</artifactId>

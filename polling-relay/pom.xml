@@ -19,6 +19,10 @@
   <dependencies>
     <dependency>
       <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-sql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
       <artifactId>smt-outbox-router</artifactId>
     </dependency>
     <dependency>

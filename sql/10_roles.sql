@@ -8,87 +8,129 @@
 -- No role gets a password here. Until one is set, password authentication refuses the two logins.
 -- A role that exists already keeps what it has; only what is missing is added.
 --
--- Settings: outbox.polling, as in 65_polling.sql: where it is on, outbox_cdc may stay without REPLICATION.
+-- If the installing role lacks privileges, one message lists what an administrator must run for all scripts.
+--
+-- Settings (SET before this script, or see README.md):
+--   outbox.replication  on (default) or off; off is for application tests: no slot, no publication, nothing is published
+--   outbox.polling      as in 65_polling.sql; when it is on, outbox_cdc does not need REPLICATION
+--
 -- Run as:   a superuser, or see "Without a superuser" in sql/README.md.
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
+
+DO $shared$
+DECLARE
+    databases text;
+BEGIN
+    SELECT string_agg(DISTINCT datname, ', ') INTO databases
+    FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
+    WHERE refobjid = to_regrole('outbox_owner') AND deptype = 'o' AND datname <> current_database();
+    IF databases IS NOT NULL THEN
+        RAISE WARNING 'the roles of this outbox are also used in database %, so their members can access both. '
+            'To isolate services, generate scripts for each with outboxctl init --name.', databases;
+    END IF;
+END
+$shared$;
 
 DO $roles$
 DECLARE
+    replication constant text := lower(coalesce(nullif(current_setting('outbox.replication', true), ''), 'on'));
+    polling constant boolean := lower(coalesce(nullif(current_setting('outbox.polling', true), ''), 'off')) = 'on';
+    slot constant text := coalesce(nullif(current_setting('outbox.slot_name', true), ''), 'outbox');
+    needs_slot constant boolean := replication = 'on' AND NOT polling
+        AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = slot);
+    -- Amazon RDS offers a role instead of the REPLICATION attribute.
+    rds constant oid := to_regrole('rds_replication');
+    grant_replication constant text :=
+        CASE WHEN rds IS NULL THEN 'ALTER ROLE %I REPLICATION;' ELSE 'GRANT rds_replication TO %I;' END;
+    replicators constant name[] := ARRAY(
+        SELECT rolname FROM pg_roles WHERE rolsuper OR rolreplication OR pg_has_role(oid, rds, 'MEMBER'));
+    target_schema constant oid := (SELECT oid FROM pg_namespace WHERE nspname = 'public');
+    may_create_roles constant boolean := (SELECT rolsuper OR rolcreaterole FROM pg_roles WHERE rolname = current_user);
+    is_superuser constant boolean := (SELECT rolsuper FROM pg_roles WHERE rolname = current_user);
     wanted record;
+    statement text;
+    planned text[] := '{}';
+    for_later_scripts text[];
 BEGIN
+    IF replication NOT IN ('on', 'off') THEN
+        RAISE EXCEPTION 'setting outbox.replication is "%"', replication
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be on or off.';
+    END IF;
     FOR wanted IN
-        SELECT * FROM (VALUES
+        SELECT name, may_log_in, oid, rolsuper, rolcanlogin FROM (VALUES
             ('outbox_owner', false),
             ('outbox_writer', false),
             ('outbox_cdc', true),
             ('outbox_monitor', true)) AS r (name, may_log_in)
+        LEFT JOIN pg_roles ON rolname = name
     LOOP
-        IF EXISTS (SELECT FROM pg_roles WHERE rolname = wanted.name AND rolsuper) THEN
+        IF wanted.rolsuper THEN
             RAISE EXCEPTION 'role % is a superuser', wanted.name
                 USING ERRCODE = 'object_not_in_prerequisite_state',
-                      DETAIL = 'Each role of the pipeline has the least rights that it needs.',
+                      DETAIL = 'Each role of the pipeline must have only the privileges that it needs.',
                       HINT = format('ALTER ROLE %I NOSUPERUSER, then apply this script again.', wanted.name);
-        END IF;
-        IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = wanted.name) THEN
-            EXECUTE format('CREATE ROLE %I', wanted.name);
-        END IF;
-        IF wanted.may_log_in AND NOT EXISTS (SELECT FROM pg_roles WHERE rolname = wanted.name AND rolcanlogin) THEN
-            EXECUTE format('ALTER ROLE %I LOGIN', wanted.name);
+        ELSIF wanted.oid IS NULL THEN
+            planned := planned || format('CREATE ROLE %I%s;', wanted.name, CASE WHEN wanted.may_log_in THEN ' LOGIN' END);
+        ELSIF wanted.may_log_in AND NOT wanted.rolcanlogin THEN
+            planned := planned || format('ALTER ROLE %I LOGIN;', wanted.name);
         END IF;
     END LOOP;
+    planned := planned || ARRAY(SELECT command FROM (VALUES
+        -- Name the grantee: the keyword for the current role crashes servers with supautils before 3.2.3.
+        (format('GRANT outbox_owner TO %I;', current_user),
+            NOT is_superuser AND pg_has_role(to_regrole('outbox_owner'), 'USAGE') IS NOT TRUE),
+        (format(grant_replication, 'outbox_cdc'), replication = 'on' AND NOT polling AND 'outbox_cdc' <> ALL (replicators)),
+        ('GRANT pg_monitor TO outbox_monitor;',
+            replication = 'on' AND pg_has_role(to_regrole('outbox_monitor'), 'pg_monitor', 'MEMBER') IS NOT TRUE))
+        AS s (command, needed) WHERE needed);
+
+    for_later_scripts := ARRAY(SELECT command FROM (VALUES
+        ('CREATE ROLE outbox_relay LOGIN;', polling AND NOT may_create_roles AND to_regrole('outbox_relay') IS NULL),
+        ('CREATE ROLE inbox_owner; -- for 70_inbox.sql', NOT may_create_roles AND to_regrole('inbox_owner') IS NULL),
+        ('CREATE ROLE inbox_consumer; -- for 70_inbox.sql', NOT may_create_roles AND to_regrole('inbox_consumer') IS NULL),
+        (format('GRANT inbox_owner TO %I; -- for 70_inbox.sql', current_user),
+            NOT coalesce(pg_has_role(to_regrole('inbox_owner'), 'USAGE'), may_create_roles)),
+        (format('GRANT CREATE, CONNECT ON DATABASE %I TO %I WITH GRANT OPTION;', current_database(), current_user),
+            (needs_slot OR target_schema IS NULL) AND NOT has_database_privilege(current_database(), 'CREATE')),
+        (format('GRANT USAGE, CREATE ON SCHEMA public TO %I WITH GRANT OPTION;', current_user),
+            NOT has_schema_privilege(target_schema, 'CREATE WITH GRANT OPTION')
+                AND NOT has_schema_privilege(coalesce(to_regrole('outbox_owner'), 0), target_schema, 'CREATE')),
+        (format(grant_replication, current_user) || ' -- or apply 40_slot.sql as outbox_cdc',
+            needs_slot AND current_user <> ALL (replicators)),
+        ('-- Set wal_level = logical and restart the server.', needs_slot AND current_setting('wal_level') <> 'logical'))
+        AS s (command, needed) WHERE needed);
+
+    BEGIN
+        FOREACH statement IN ARRAY planned LOOP
+            EXECUTE statement;
+        END LOOP;
+    EXCEPTION WHEN insufficient_privilege THEN
+        -- The statements that succeeded were rolled back, so the list includes them.
+        RAISE EXCEPTION 'role % lacks privileges to install the outbox', current_user
+            USING ERRCODE = 'insufficient_privilege',
+                  DETAIL = SQLERRM,
+                  HINT = format(E'Ask an administrator to run this in database %I, then apply the scripts again:\n%s',
+                      current_database(), array_to_string(planned || for_later_scripts || ARRAY(
+                          SELECT '-- After the installation, apply 30_publication.sql once to create its event trigger.'
+                          WHERE needs_slot), E'\n'));
+    END;
+    IF for_later_scripts <> '{}' THEN
+        RAISE WARNING E'the remaining scripts need an administrator to run this in database %:\n%',
+            current_database(), array_to_string(for_later_scripts, E'\n');
+    END IF;
+
+    -- Optional for the relay; it prepares a later switch to the connector.
+    IF polling AND 'outbox_cdc' <> ALL (replicators) THEN
+        BEGIN
+            EXECUTE format(grant_replication, 'outbox_cdc');
+        EXCEPTION WHEN insufficient_privilege THEN
+            NULL;
+        END;
+    END IF;
 END
 $roles$;
 
--- The installing role needs the owner's rights to hand the tables over. A superuser has them.
-DO $installer$
-BEGIN
-    IF NOT pg_has_role(current_user, 'outbox_owner', 'USAGE') THEN
-        GRANT outbox_owner TO CURRENT_USER;
-    END IF;
-END
-$installer$;
-
--- REPLICATION cannot be given by everybody: before 16 by superusers only, from 16 on by a role that has it itself.
--- Services that keep the attribute to themselves offer a role instead (rds_replication).
-DO $replication$
-BEGIN
-    IF EXISTS (SELECT FROM pg_roles WHERE rolname = 'outbox_cdc' AND rolreplication) THEN
-        RETURN;
-    END IF;
-    IF EXISTS (SELECT FROM pg_roles WHERE rolname = 'rds_replication') THEN
-        IF NOT pg_has_role('outbox_cdc', 'rds_replication', 'MEMBER') THEN
-            EXECUTE 'GRANT rds_replication TO outbox_cdc';
-        END IF;
-        RETURN;
-    END IF;
-    BEGIN
-        ALTER ROLE outbox_cdc REPLICATION;
-    EXCEPTION WHEN insufficient_privilege THEN
-        -- The relay does without.
-        IF lower(current_setting('outbox.polling', true)) = 'on' THEN
-            RETURN;
-        END IF;
-        RAISE EXCEPTION 'role % may not give REPLICATION to outbox_cdc', current_user
-            USING ERRCODE = 'insufficient_privilege',
-                  DETAIL = SQLERRM,
-                  HINT = 'Let an administrator run: ALTER ROLE outbox_cdc REPLICATION. Then apply this script again.';
-    END;
-END
-$replication$;
-
-DO $monitor$
-BEGIN
-    IF pg_has_role('outbox_monitor', 'pg_monitor', 'MEMBER') THEN
-        RETURN;
-    END IF;
-    GRANT pg_monitor TO outbox_monitor;
-EXCEPTION WHEN insufficient_privilege THEN
-    RAISE EXCEPTION 'role % may not grant pg_monitor to outbox_monitor', current_user
-        USING ERRCODE = 'insufficient_privilege',
-              DETAIL = SQLERRM,
-              HINT = 'Let an administrator run: GRANT pg_monitor TO outbox_monitor. Then apply this script again.';
-END
-$monitor$;
-
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -3,9 +3,69 @@
 -- The rules refuse at write time what the router could only send to the dead-letter topic, so that the application that
 -- made the mistake sees it, in words that say what to do. 20_outbox.sql makes them the check of the outbox.
 --
+-- This script also prepares the schema, because it is the first to create objects there.
+--
 -- Settings: none; the limits are arguments.
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
+
+DO $schema$
+DECLARE
+    other_owner name;
+BEGIN
+    IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = 'public') THEN
+        CREATE SCHEMA public;
+    END IF;
+    SELECT rolname INTO other_owner FROM pg_class JOIN pg_roles r ON r.oid = relowner
+    WHERE relnamespace = 'public'::regnamespace AND relname = 'outbox_slot'
+      AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner';
+    IF FOUND THEN
+        RAISE EXCEPTION 'table public.outbox belongs to another pipeline, owned by %', other_owner
+            USING ERRCODE = 'duplicate_table', HINT = 'Run outboxctl init with another --schema or --table.';
+    END IF;
+    -- The owner needs CREATE to be given objects, and later to create partitions.
+    IF NOT (has_schema_privilege('outbox_owner', 'public', 'USAGE')
+            AND has_schema_privilege('outbox_owner', 'public', 'CREATE')) THEN
+        GRANT USAGE, CREATE ON SCHEMA public TO outbox_owner;
+    END IF;
+END
+$schema$;
+
+-- Gives internal tables and routines to the owner role, and closes them to roles that ALTER DEFAULT PRIVILEGES names.
+-- Grants to other roles stay. Each script decides for itself whether PUBLIC may execute a routine.
+CREATE OR REPLACE PROCEDURE public.outbox_adopt(tables text[], routines text[])
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $adopt$
+DECLARE
+    item record;
+    revoked text;
+BEGIN
+    FOR item IN
+        SELECT format('TABLE %s', oid::regclass) AS name, 'r' AS kind, relowner AS owner, relacl AS acl
+        FROM pg_class WHERE oid = ANY (tables::regclass[])
+        UNION ALL
+        SELECT format('ROUTINE %s', oid::regprocedure), 'f', proowner, proacl
+        FROM pg_proc WHERE oid = ANY (routines::regprocedure[])
+    LOOP
+        IF item.owner <> 'outbox_owner'::regrole THEN
+            EXECUTE format('ALTER %s OWNER TO outbox_owner', item.name);
+        END IF;
+        SELECT string_agg(DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, ', ') INTO revoked
+        FROM aclexplode(item.acl)
+        WHERE (grantee <> 0 OR item.kind = 'r')
+          AND pg_get_userbyid(grantee) NOT IN ('outbox_owner', 'outbox_cdc', 'outbox_monitor', 'outbox_relay')
+          AND grantee IN (SELECT d.grantee FROM pg_default_acl, aclexplode(defaclacl) d
+              WHERE defaclobjtype::text = item.kind AND defaclnamespace IN (0, 'public'::regnamespace)
+                AND d.grantee <> defaclrole);
+        IF revoked IS NOT NULL THEN
+            EXECUTE format('REVOKE ALL ON %s FROM %s CASCADE', item.name, revoked);
+            RAISE NOTICE 'revoked default privileges on % from %', item.name, revoked;
+        END IF;
+    END LOOP;
+END
+$adopt$;
+REVOKE ALL ON PROCEDURE public.outbox_adopt(text[], text[]) FROM PUBLIC;
 
 -- What a refused row is told. No value of payload or headers gets into the message, nor into the server's log.
 CREATE OR REPLACE FUNCTION public.outbox_refuse(rule text, actual text) RETURNS boolean
@@ -31,6 +91,9 @@ BEGIN
             format('Key, payload and headers take %s bytes.', actual),
             'Keep the content elsewhere and send a reference to it. The limit is outbox.max_record_bytes, see '
             'sql/README.md, and max.record.bytes of the router.'),
+        ('outbox_text_encoding', NULL, 'the event contains text that cannot be converted to UTF-8',
+            format('The database encoding is %s.', actual),
+            'Write valid text and check client_encoding. For binary data, use a bytea payload.'),
         ('outbox_sealed', 'created_at', 'created_at is older than the outbox keeps events', format('It is %s.', actual),
             'Leave created_at out, so that it is the present; where it defaults to now(), begin another transaction.'))
         AS r (name, at_column, problem, detail, hint)
@@ -50,6 +113,14 @@ LANGUAGE plpgsql STABLE AS $legal$
 DECLARE
     bytes bigint;
 BEGIN
+    -- The server converts rows to UTF-8 for the connector. A row that it cannot convert would block the slot.
+    IF getdatabaseencoding() <> 'UTF8' THEN
+        BEGIN
+            PERFORM convert_to(pg_catalog.concat_ws(' ', aggregate_type, aggregate_id, event_type, payload, headers), 'UTF8');
+        EXCEPTION WHEN character_not_in_repertoire OR untranslatable_character THEN
+            RETURN public.outbox_refuse('outbox_text_encoding', getdatabaseencoding()::text);
+        END;
+    END IF;
     -- A legal Kafka topic name. The collation keeps the ranges a-z and A-Z to ASCII.
     IF aggregate_type COLLATE "C" !~ '^[a-zA-Z0-9._-]+$' OR aggregate_type IN ('.', '..') THEN
         RETURN public.outbox_refuse('outbox_aggregate_type_legal', aggregate_type);
@@ -95,23 +166,7 @@ $legal$;
 GRANT EXECUTE ON FUNCTION public.outbox_refuse(text, text),
     public.outbox_event_is_legal(text, text, text, anyelement, jsonb, int, int, boolean) TO PUBLIC;
 
--- CREATE on the schema: an owner needs it to be given a function or a table, and later to make partitions.
-DO $ownership$
-DECLARE
-    found record;
-BEGIN
-    IF NOT (has_schema_privilege('outbox_owner', 'public', 'USAGE')
-            AND has_schema_privilege('outbox_owner', 'public', 'CREATE')) THEN
-        GRANT USAGE, CREATE ON SCHEMA public TO outbox_owner;
-    END IF;
-    FOR found IN
-        SELECT oid::regprocedure AS name FROM pg_proc
-        WHERE pronamespace = 'public'::regnamespace AND proname IN ('outbox_refuse', 'outbox_event_is_legal')
-          AND proowner <> 'outbox_owner'::regrole
-    LOOP
-        EXECUTE format('ALTER FUNCTION %s OWNER TO outbox_owner', found.name);
-    END LOOP;
-END
-$ownership$;
+CALL public.outbox_adopt('{}', ARRAY['public.outbox_adopt(text[], text[])', 'public.outbox_refuse(text, text)',
+    'public.outbox_event_is_legal(text, text, text, anyelement, jsonb, int, int, boolean)']);
 
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

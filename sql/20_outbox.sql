@@ -16,7 +16,9 @@
 --
 -- An outbox that exists already must have these seven columns; more columns are welcome. Its rows are not checked.
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
 DO $outbox$
 DECLARE
@@ -45,7 +47,7 @@ BEGIN
     -- Not now(): when events are sent again, only created_at tells in which order one statement wrote them.
     -- A primary key of a partitioned table has the columns that it is partitioned by.
     EXECUTE format('CREATE TABLE public.outbox (
-        id             uuid        NOT NULL,
+        id             uuid        NOT NULL DEFAULT gen_random_uuid(),
         aggregate_type text        NOT NULL,
         aggregate_id   text        NOT NULL,
         event_type     text,
@@ -129,7 +131,7 @@ BEGIN
                   'WHERE xact_start IS NOT NULL ORDER BY xact_start. Then apply this script again.';
 END
 $lock$;
-ALTER FUNCTION public.outbox_lock() OWNER TO outbox_owner;
+REVOKE ALL ON FUNCTION public.outbox_lock() FROM PUBLIC;
 
 DO $constraints$
 DECLARE
@@ -163,6 +165,15 @@ BEGIN
         EXECUTE format('ALTER TABLE public.outbox ALTER COLUMN %I SET NOT NULL', nullable.name);
     END LOOP;
 
+    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox'::regclass AND attname = 'id' AND NOT atthasdef) THEN
+        PERFORM public.outbox_lock();
+        ALTER TABLE public.outbox ALTER COLUMN id SET DEFAULT gen_random_uuid();
+        -- A move to partitions may be in progress, and its swap compares the defaults.
+        IF to_regclass('public.outbox_next') IS NOT NULL THEN
+            ALTER TABLE public.outbox_next ALTER COLUMN id SET DEFAULT gen_random_uuid();
+        END IF;
+    END IF;
+
     SELECT pg_get_constraintdef(oid) INTO existing FROM pg_constraint
     WHERE conrelid = 'public.outbox'::regclass AND conname = 'outbox_event_legal';
     arguments := format('headers, %s, %s, %s)', 249 - length(prefix), max_setting,
@@ -173,11 +184,31 @@ BEGIN
         EXECUTE format('ALTER TABLE public.outbox %s ADD CONSTRAINT outbox_event_legal CHECK (%s'
             'public.outbox_event_is_legal(aggregate_type, aggregate_id, event_type, payload, %s) %s',
             CASE WHEN existing IS NOT NULL THEN 'DROP CONSTRAINT outbox_event_legal,' END,
-            CASE WHEN position('outbox_relay' IN existing) > 0 THEN 'current_user = ''outbox_relay'' OR ' END, arguments,
+            CASE WHEN position('''outbox_relay''' IN existing) > 0 THEN 'current_user = ''outbox_relay'' OR ' END, arguments,
             CASE WHEN EXISTS (SELECT FROM public.outbox) THEN 'NOT VALID' END);
     END IF;
 END
 $constraints$;
+
+-- CONNECT is granted at the first installation only, so that applying the scripts again does not undo a REVOKE.
+DO $access$
+DECLARE
+    user_role text;
+BEGIN
+    FOREACH user_role IN ARRAY ARRAY['outbox_writer', 'outbox_cdc', 'outbox_monitor'] LOOP
+        IF NOT has_schema_privilege(user_role, 'public', 'USAGE') THEN
+            EXECUTE format('GRANT USAGE ON SCHEMA public TO %I', user_role);
+        END IF;
+        CONTINUE WHEN has_database_privilege(user_role, current_database(), 'CONNECT');
+        IF to_regclass('public.outbox_slot') IS NULL THEN
+            EXECUTE format('GRANT CONNECT ON DATABASE %I TO %I', current_database(), user_role);
+        ELSE
+            RAISE WARNING 'role % cannot connect. If that is unintended, run: GRANT CONNECT ON DATABASE % TO %',
+                user_role, quote_ident(current_database()), user_role;
+        END IF;
+    END LOOP;
+END
+$access$;
 
 -- Slots that must not miss an event. A partition is dropped only when each of them has confirmed past it.
 CREATE TABLE IF NOT EXISTS public.outbox_slot (
@@ -232,6 +263,23 @@ BEGIN
 END
 $ownership$;
 
+CALL public.outbox_adopt(ARRAY['public.outbox_slot', 'public.outbox_slot_log'], ARRAY['public.outbox_lock()']);
+
+-- Reported, not revoked: an application may depend on them.
+DO $grantees$
+DECLARE
+    grantees text;
+BEGIN
+    SELECT string_agg(DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, ', ') INTO grantees
+    FROM (SELECT relacl FROM pg_class WHERE oid = 'public.outbox'::regclass
+        UNION ALL SELECT attacl FROM pg_attribute WHERE attrelid = 'public.outbox'::regclass) AS a (acl), aclexplode(acl)
+    WHERE pg_get_userbyid(grantee) NOT IN ('outbox_owner', 'outbox_writer', 'outbox_cdc', 'outbox_monitor', 'outbox_relay');
+    IF grantees IS NOT NULL THEN
+        RAISE WARNING 'other roles can access events. If that is unintended, run: REVOKE ALL ON public.outbox FROM %', grantees;
+    END IF;
+END
+$grantees$;
+
 -- 40_slot.sql reads the registry and may be run as outbox_cdc.
 GRANT SELECT ON public.outbox_slot TO outbox_cdc, outbox_monitor;
 GRANT UPDATE (unread_lsn) ON public.outbox_slot TO outbox_cdc;
@@ -256,4 +304,4 @@ COMMENT ON COLUMN public.outbox_slot.membership_oid IS
     'The row of table outbox_oid in pg_publication_rel when upkeep last looked. Another one: it was taken out in between.';
 COMMENT ON TABLE public.outbox_slot_log IS 'What was done to slots by outboxctl slot: advanced, dropped, made anew.';
 
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

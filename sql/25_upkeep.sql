@@ -17,7 +17,9 @@
 --
 -- Settings: outbox.partition_by, as in 20_outbox.sql.
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
 CREATE TABLE IF NOT EXISTS public.outbox_upkeep (
     only_row        boolean  PRIMARY KEY DEFAULT true CHECK (only_row),
@@ -28,6 +30,14 @@ CREATE TABLE IF NOT EXISTS public.outbox_upkeep (
     lock_timeout_ms int      NOT NULL DEFAULT 50 CHECK (lock_timeout_ms BETWEEN 1 AND 100),
     batch_rows      int      NOT NULL DEFAULT 5000 CHECK (batch_rows BETWEEN 1 AND 100000)
 );
+
+DO $upgrade$
+BEGIN
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_upkeep'::regclass AND attname = 'audit_rows') THEN
+        ALTER TABLE public.outbox_upkeep ADD COLUMN audit_rows int NOT NULL DEFAULT 2000 CHECK (audit_rows >= 1);
+    END IF;
+END
+$upgrade$;
 
 CREATE TABLE IF NOT EXISTS public.outbox_retention_mark (
     only_row         boolean PRIMARY KEY DEFAULT true CHECK (only_row),
@@ -54,6 +64,8 @@ COMMENT ON COLUMN public.outbox_upkeep.keep_sealed IS
 COMMENT ON COLUMN public.outbox_upkeep.lock_timeout_ms IS
     'How long a lock that writers would queue behind is waited for, in milliseconds.';
 COMMENT ON COLUMN public.outbox_upkeep.batch_rows IS 'How many rows of a plain outbox one transaction deletes.';
+COMMENT ON COLUMN public.outbox_upkeep.audit_rows IS
+    'How many records of dropped partitions, and of slot operations, are kept once they are older than the retention.';
 COMMENT ON TABLE public.outbox_retention_mark IS
     'All slots have confirmed every transaction with an id below confirmed_before; once they have confirmed '
     'pending_lsn, also those below pending_before.';
@@ -70,6 +82,16 @@ BEGIN
 END
 $begins$;
 
+-- The value of a query, or NULL if it fails. Managed services refuse some statistics, each with its own error code.
+CREATE OR REPLACE FUNCTION public.outbox_try_read(query text, OUT answer text)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $try$
+BEGIN
+    EXECUTE query INTO answer;
+EXCEPTION WHEN OTHERS THEN
+    answer := NULL;
+END
+$try$;
+
 -- To be called before anything is removed. A slot that was gone, or was made anew since the last look, or was moved by
 -- hand, looks as if it had confirmed what it has not delivered. A new one has a count of its own; of what a slot is moved past
 -- nothing is counted. After a crash the server counts anew for all, which its time tells. PostgreSQL 14 tells its counts
@@ -77,6 +99,14 @@ $begins$;
 -- of its name, or while it did not publish the inserts of the outbox under that table's name, is skipped.
 CREATE OR REPLACE FUNCTION public.outbox_look_at_slots() RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
+    WITH server AS MATERIALIZED (
+        SELECT coalesce(
+                public.outbox_try_read('SELECT extract(epoch FROM stats_reset) FROM pg_stat_wal'),
+                -- A crash resets this one too.
+                public.outbox_try_read('SELECT extract(epoch FROM stats_reset) FROM pg_stat_bgwriter'),
+                extract(epoch FROM pg_postmaster_start_time())::text) AS stats_reset,
+            public.outbox_try_read('SELECT system_identifier FROM pg_control_system()')::bigint AS system_identifier,
+            public.outbox_try_read('SELECT json_agg(s) FROM pg_stat_replication_slots s')::json AS slot_statistics)
     UPDATE public.outbox_slot r
     SET transactions = found.transactions, counted_since = found.counted_since, unread_lsn = found.unread_lsn,
         publication_oid = found.publication_oid, system_identifier = found.system_identifier,
@@ -104,18 +134,19 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
                 ELSE NOT EXISTS (SELECT FROM pg_publication_tables v
                     WHERE (v.pubname, v.schemaname, v.tablename) = (p.pubname, 'public', 'outbox')) END AS skips,
             c.total_txns AS transactions,
-            concat(extract(epoch FROM w.stats_reset), ' ', extract(epoch FROM c.stats_reset)) AS counted_since,
+            concat(w.stats_reset, ' ', extract(epoch FROM c.stats_reset)) AS counted_since,
             CASE WHEN s.active_pid IS NULL AND current_setting('server_version_num')::int >= 150000
                 THEN s.confirmed_flush_lsn END AS unread_lsn,
-            p.oid AS publication_oid, (pg_control_system()).system_identifier,
+            p.oid AS publication_oid, w.system_identifier,
             t.oid AS outbox_oid, m.oid AS membership_oid
         FROM public.outbox_slot r
         LEFT JOIN pg_replication_slots s ON s.slot_name = r.slot_name
-        LEFT JOIN pg_stat_replication_slots c ON c.slot_name = r.slot_name
+        CROSS JOIN server w
+        LEFT JOIN json_to_recordset(w.slot_statistics) AS c (slot_name text, total_txns bigint, stats_reset timestamptz)
+            ON c.slot_name = r.slot_name
         LEFT JOIN pg_publication p ON p.pubname = r.publication_name
         LEFT JOIN pg_class t ON t.oid = to_regclass('public.outbox')
-        LEFT JOIN pg_publication_rel m ON m.prpubid = p.oid AND m.prrelid = t.oid
-        CROSS JOIN pg_stat_wal w) AS found
+        LEFT JOIN pg_publication_rel m ON m.prpubid = p.oid AND m.prrelid = t.oid) AS found
     WHERE found.slot_name = r.slot_name AND (found.skips AND NOT r.owes_events
         OR (found.counted_since, found.transactions, found.unread_lsn, found.publication_oid, found.system_identifier)
             IS DISTINCT FROM (r.counted_since, r.transactions, r.unread_lsn, r.publication_oid, r.system_identifier)
@@ -218,29 +249,13 @@ BEGIN
 END
 $delete$;
 
-DO $ownership$
-DECLARE
-    found record;
-BEGIN
-    FOR found IN
-        SELECT format('TABLE %s', oid::regclass) AS object, relowner AS owner FROM pg_class
-        WHERE oid IN ('public.outbox_upkeep'::regclass, 'public.outbox_retention_mark'::regclass)
-        UNION ALL
-        SELECT format('FUNCTION %s', oid::regprocedure), proowner FROM pg_proc
-        WHERE oid IN ('public.outbox_upkeep_begins()'::regprocedure, 'public.outbox_look_at_slots()'::regprocedure,
-            'public.outbox_slots_behind(pg_lsn)'::regprocedure, 'public.outbox_delete_old()'::regprocedure,
-            'public.outbox_keep_events(name, pg_lsn, pg_lsn)'::regprocedure)
-    LOOP
-        IF found.owner <> 'outbox_owner'::regrole THEN
-            EXECUTE format('ALTER %s OWNER TO outbox_owner', found.object);
-        END IF;
-    END LOOP;
-END
-$ownership$;
+CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark'], ARRAY[
+    'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
+    'public.outbox_slots_behind(pg_lsn)', 'public.outbox_delete_old()', 'public.outbox_keep_events(name, pg_lsn, pg_lsn)']);
 
 REVOKE ALL ON FUNCTION public.outbox_upkeep_begins(), public.outbox_look_at_slots(), public.outbox_slots_behind(pg_lsn),
-    public.outbox_delete_old(), public.outbox_keep_events(name, pg_lsn, pg_lsn) FROM PUBLIC;
+    public.outbox_try_read(text), public.outbox_delete_old(), public.outbox_keep_events(name, pg_lsn, pg_lsn) FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO outbox_monitor;
 GRANT SELECT ON public.outbox_upkeep TO outbox_monitor;
 
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

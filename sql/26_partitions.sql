@@ -17,7 +17,9 @@
 --
 -- Settings: none; see outbox_upkeep.
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
 CREATE TABLE IF NOT EXISTS public.outbox_partition (
     partition_name name        PRIMARY KEY,
@@ -34,7 +36,7 @@ CREATE TABLE IF NOT EXISTS public.outbox_partition (
 );
 
 COMMENT ON TABLE public.outbox_partition IS
-    'What became of each partition of the outbox. Rows stay when the partition is gone.';
+    'What became of each partition of the outbox. The latest audit_rows rows of dropped partitions are kept.';
 COMMENT ON COLUMN public.outbox_partition.sealed_lsn IS
     'All its events lie before this position. It is dropped only when all slots have confirmed it.';
 COMMENT ON COLUMN public.outbox_partition.archived_at IS
@@ -75,8 +77,7 @@ BEGIN
         WHERE begins < ends
         ORDER BY s LIMIT 24
     LOOP
-        made := to_char(starts, CASE settings.partition_by WHEN 'day' THEN '"outbox_"YYYYMMDD'
-            ELSE '"outbox_"YYYYMMDD_HH24' END);
+        made := 'outbox_' || to_char(starts, CASE settings.partition_by WHEN 'day' THEN 'YYYYMMDD' ELSE 'YYYYMMDD_HH24' END);
         -- Somebody's own table may have the name, and without its partition nobody could write at that time.
         made := (SELECT free FROM (
                 SELECT made || CASE n WHEN 0 THEN '' ELSE '_part' || n END AS free, n FROM generate_series(0, 99) AS n) AS names
@@ -237,6 +238,16 @@ BEGIN
         END IF;
         RETURN NEXT;
     END LOOP;
+
+    -- Bound the audit tables here, because every maintenance run ends with this function.
+    DELETE FROM public.outbox_partition p USING public.outbox_upkeep u
+    WHERE p.dropped_at < now() - u.retention AND p.range_to < (
+        SELECT range_to FROM public.outbox_partition WHERE dropped_at IS NOT NULL
+        ORDER BY range_to DESC OFFSET (SELECT audit_rows - 1 FROM public.outbox_upkeep) LIMIT 1);
+    DELETE FROM public.outbox_slot_log l USING public.outbox_upkeep u
+    WHERE l.logged_at < now() - u.retention AND l.logged_at < (
+        SELECT logged_at FROM public.outbox_slot_log
+        ORDER BY logged_at DESC OFFSET (SELECT audit_rows - 1 FROM public.outbox_upkeep) LIMIT 1);
 END
 $drop$;
 
@@ -246,25 +257,9 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $kept$
     WHERE p.partition_name = $1 AND p.kept_because IS DISTINCT FROM $2
 $kept$;
 
-DO $ownership$
-DECLARE
-    found record;
-BEGIN
-    IF (SELECT relowner FROM pg_class WHERE oid = 'public.outbox_partition'::regclass) <> 'outbox_owner'::regrole THEN
-        ALTER TABLE public.outbox_partition OWNER TO outbox_owner;
-    END IF;
-    FOR found IN
-        SELECT oid::regprocedure AS signature, proowner AS owner FROM pg_proc
-        WHERE oid IN ('public.outbox_make_partitions(text)'::regprocedure,
-            'public.outbox_close_partition()'::regprocedure, 'public.outbox_detach_partition(name)'::regprocedure,
-            'public.outbox_drop_partitions()'::regprocedure, 'public.outbox_note_kept(name, text)'::regprocedure)
-    LOOP
-        IF found.owner <> 'outbox_owner'::regrole THEN
-            EXECUTE format('ALTER FUNCTION %s OWNER TO outbox_owner', found.signature);
-        END IF;
-    END LOOP;
-END
-$ownership$;
+CALL public.outbox_adopt(ARRAY['public.outbox_partition'], ARRAY[
+    'public.outbox_make_partitions(text)', 'public.outbox_close_partition()', 'public.outbox_detach_partition(name)',
+    'public.outbox_drop_partitions()', 'public.outbox_note_kept(name, text)']);
 
 REVOKE ALL ON FUNCTION public.outbox_make_partitions(text), public.outbox_close_partition(),
     public.outbox_detach_partition(name), public.outbox_drop_partitions(), public.outbox_note_kept(name, text)
@@ -273,10 +268,13 @@ GRANT SELECT ON public.outbox_partition TO outbox_monitor;
 
 -- The first ones, so that the outbox can be written to.
 DO $first$
+DECLARE
+    callers_timeout constant text := current_setting('lock_timeout');
 BEGIN
     WHILE EXISTS (SELECT FROM public.outbox_make_partitions()) LOOP
     END LOOP;
+    PERFORM set_config('lock_timeout', callers_timeout, true);
 END
 $first$;
 
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -11,7 +11,9 @@
 --
 -- Run as: a member of outbox_owner. Settings: none; see outbox_upkeep.
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
 CREATE OR REPLACE PROCEDURE public.outbox_maintain()
 LANGUAGE plpgsql AS $maintain$
@@ -71,15 +73,7 @@ BEGIN
 END
 $maintain$;
 
-DO $ownership$
-BEGIN
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = 'public.outbox_maintain()'::regprocedure
-            AND proowner <> 'outbox_owner'::regrole) THEN
-        ALTER PROCEDURE public.outbox_maintain() OWNER TO outbox_owner;
-    END IF;
-END
-$ownership$;
-
+CALL public.outbox_adopt('{}', ARRAY['public.outbox_maintain()']);
 REVOKE ALL ON PROCEDURE public.outbox_maintain() FROM PUBLIC;
 
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -12,10 +12,13 @@
 -- A role that may not make event triggers gets a warning in its place.
 --
 -- Settings (SET before this script, or see README.md):
+--   outbox.replication         as in 10_roles.sql; off skips this script
 --   outbox.publication_name    outbox (default)
 --   outbox.publish_created_at  off (default) or on; on publishes all columns. 14 has no column lists and publishes all.
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
 DO $publication$
 DECLARE
@@ -29,6 +32,9 @@ DECLARE
     strangers text;
     membership oid;
 BEGIN
+    IF lower(current_setting('outbox.replication', true)) = 'off' THEN
+        RETURN;
+    END IF;
     IF lower(created_at_setting) NOT IN ('on', 'off') THEN
         RAISE EXCEPTION 'setting outbox.publish_created_at is "%"', created_at_setting
             USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be on or off.';
@@ -153,6 +159,9 @@ END
 $source$;
     guard constant regprocedure := to_regprocedure('public.outbox_guard_publication()');
 BEGIN
+    IF lower(current_setting('outbox.replication', true)) = 'off' THEN
+        RETURN;
+    END IF;
     IF EXISTS (SELECT FROM pg_event_trigger t JOIN pg_proc f ON f.oid = t.evtfoid
             WHERE f.oid = guard AND f.prosrc = source AND f.proowner = t.evtowner AND t.evtenabled = 'A') THEN
         RETURN;
@@ -178,4 +187,4 @@ EXCEPTION WHEN insufficient_privilege THEN
 END
 $guard$;
 
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

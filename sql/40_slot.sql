@@ -7,13 +7,16 @@
 -- this script refuses to make a slot again that is registered and gone: that would hide a gap.
 --
 -- Settings (SET before this script, or see README.md):
+--   outbox.replication       as in 10_roles.sql; off skips this script
 --   outbox.slot_name         outbox (default)
 --   outbox.publication_name  outbox (default); must exist already
 --   outbox.slot_failover     on (default) or off; 17 and newer: standbys keep a copy of the slot
 --
 -- Run as: outbox_cdc or another role with REPLICATION, or a superuser. Needs wal_level = logical.
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
 DO $slot$
 DECLARE
@@ -26,6 +29,9 @@ DECLARE
     remedy text;
     writers text;
 BEGIN
+    IF lower(current_setting('outbox.replication', true)) = 'off' THEN
+        RETURN;
+    END IF;
     IF slot !~ '^[a-z0-9_]{1,63}$' THEN
         RAISE EXCEPTION 'setting outbox.slot_name is "%"', slot
             USING ERRCODE = 'invalid_parameter_value',
@@ -87,7 +93,8 @@ BEGIN
     IF current_setting('wal_level') <> 'logical' THEN
         RAISE EXCEPTION 'wal_level is %, a logical slot needs logical', current_setting('wal_level')
             USING ERRCODE = 'object_not_in_prerequisite_state',
-                  HINT = 'ALTER SYSTEM SET wal_level = logical, then restart the server.';
+                  HINT = 'ALTER SYSTEM SET wal_level = logical, then restart the server. '
+                      'For tests that publish nothing, SET outbox.replication = off.';
     END IF;
 
     SELECT string_agg(pid::text, ', ') INTO writers
@@ -111,4 +118,4 @@ BEGIN
 END
 $slot$;
 
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -8,10 +8,13 @@
 --                    in which order they were committed and when: no payload, no headers
 --
 -- Settings (SET before this script, or see README.md):
+--   outbox.replication       as in 10_roles.sql; off needs no slot, unless one is already registered
 --   outbox.slot_name         outbox (default)
 --   outbox.publication_name  outbox (default)
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
 DO $register$
 DECLARE
@@ -20,6 +23,10 @@ DECLARE
     existing record;
     problem text;
 BEGIN
+    IF lower(current_setting('outbox.replication', true)) = 'off' AND NOT EXISTS (SELECT FROM public.outbox_slot) THEN
+        RAISE WARNING 'outbox.replication is off: no connector will publish the events in public.outbox';
+        RETURN;
+    END IF;
     SELECT * INTO existing FROM pg_replication_slots WHERE slot_name = slot;
     IF NOT FOUND THEN
         problem := 'it does not exist';
@@ -38,31 +45,15 @@ BEGIN
                   HINT = 'Apply 40_slot.sql first. What is written before the slot exists is never published.';
     END IF;
 
-    INSERT INTO public.outbox_slot (slot_name, publication_name, registered_lsn)
+    INSERT INTO public.outbox_slot AS registered (slot_name, publication_name, registered_lsn)
     VALUES (slot, publication, existing.confirmed_flush_lsn)
     ON CONFLICT (slot_name) DO UPDATE SET publication_name = excluded.publication_name
-        WHERE outbox_slot.publication_name <> excluded.publication_name;
+        WHERE registered.publication_name <> excluded.publication_name;
 END
 $register$;
-
-DO $schema$
-DECLARE
-    user_role text;
-BEGIN
-    -- Mostly PUBLIC has both already; only a hardened database needs the grants.
-    FOREACH user_role IN ARRAY ARRAY['outbox_writer', 'outbox_cdc', 'outbox_monitor'] LOOP
-        IF NOT has_database_privilege(user_role, current_database(), 'CONNECT') THEN
-            EXECUTE format('GRANT CONNECT ON DATABASE %I TO %I', current_database(), user_role);
-        END IF;
-        IF NOT has_schema_privilege(user_role, 'public', 'USAGE') THEN
-            EXECUTE format('GRANT USAGE ON SCHEMA public TO %I', user_role);
-        END IF;
-    END LOOP;
-END
-$schema$;
 
 GRANT SELECT ON public.outbox_slot TO outbox_cdc, outbox_monitor;
 GRANT INSERT ON public.outbox TO outbox_writer;
 GRANT SELECT (id, aggregate_type, aggregate_id, created_at, xmin, xmax, cmin) ON public.outbox TO outbox_monitor;
 
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

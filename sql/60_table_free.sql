@@ -16,7 +16,9 @@
 --
 -- Run as: a superuser, the owner of pg_logical_emit_message.
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
 DO $table_free$
 DECLARE
@@ -100,4 +102,4 @@ BEGIN
 END
 $table_free$;
 
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -6,7 +6,7 @@
 --   outbox.published_at  when the relay published the event; NULL: it is still to be published
 --   outbox.attempts      how often publishing it failed
 --   outbox_shard         the shards and who has the lease on each; batch is the last one whose rows are marked
---   outbox_relay         the instances that run, so that each takes its share of the shards
+--   public.outbox_relay  the instances that run, so that each takes its share of the shards
 --   outbox_relay, role   LOGIN: reads the outbox, marks and deletes its rows; no right to insert
 --
 -- Writers are let in here, too: what was written before a relay runs waits in the table.
@@ -23,7 +23,9 @@
 --   outbox.polling_notify  on (default) or off: whether an INSERT wakes a relay that sleeps. Set it to off where writers
 --                          commit in two phases (XA): PostgreSQL refuses PREPARE TRANSACTION after a NOTIFY
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
 DO $polling$
 DECLARE
@@ -64,6 +66,11 @@ BEGIN
 
     IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'outbox_relay') THEN
         CREATE ROLE outbox_relay LOGIN;
+    END IF;
+    -- At the first installation only, so that applying this again does not undo a REVOKE.
+    IF to_regclass('public.outbox_shard') IS NULL
+            AND NOT has_database_privilege('outbox_relay', current_database(), 'CONNECT') THEN
+        EXECUTE format('GRANT CONNECT ON DATABASE %I TO outbox_relay', current_database());
     END IF;
 
     SELECT string_agg('ADD COLUMN ' || definition, ', ' ORDER BY place), bool_or(name = 'seq') INTO missing, unnumbered
@@ -140,7 +147,6 @@ DECLARE
     shards int;
     trigger_shards text;
     existing text;
-    found record;
 BEGIN
     IF lower(coalesce(nullif(current_setting('outbox.polling', true), ''), 'off')) = 'off' THEN
         RETURN;
@@ -187,7 +193,7 @@ BEGIN
     -- legal once need not be looked at again. The role cannot insert.
     SELECT pg_get_constraintdef(oid) INTO existing FROM pg_constraint
     WHERE conrelid = 'public.outbox'::regclass AND conname = 'outbox_event_legal';
-    IF position('outbox_relay' IN existing) = 0 THEN
+    IF position('''outbox_relay''' IN existing) = 0 THEN
         PERFORM public.outbox_lock();
         EXECUTE format('ALTER TABLE public.outbox DROP CONSTRAINT outbox_event_legal, ADD CONSTRAINT outbox_event_legal '
             'CHECK (current_user = ''outbox_relay'' OR %s) %s',
@@ -209,25 +215,11 @@ BEGIN
             'REFERENCING NEW TABLE AS written FOR EACH STATEMENT EXECUTE FUNCTION public.outbox_wake_relays(%s)', shards);
     END IF;
 
-    FOR found IN
-        SELECT format('TABLE %s', oid::regclass) AS object FROM pg_class
-        WHERE oid IN ('public.outbox_shard'::regclass, 'public.outbox_relay'::regclass)
-          AND relowner <> 'outbox_owner'::regrole
-        UNION ALL
-        SELECT format('FUNCTION %s', oid::regprocedure) FROM pg_proc
-        WHERE oid IN ('public.outbox_shard_of(text, int)'::regprocedure, 'public.outbox_wake_relays()'::regprocedure)
-          AND proowner <> 'outbox_owner'::regrole
-    LOOP
-        EXECUTE format('ALTER %s OWNER TO outbox_owner', found.object);
-    END LOOP;
-    IF NOT has_database_privilege('outbox_relay', current_database(), 'CONNECT') THEN
-        EXECUTE format('GRANT CONNECT ON DATABASE %I TO outbox_relay', current_database());
-    END IF;
+    CALL public.outbox_adopt(
+        ARRAY['public.outbox_shard', 'public.outbox_relay'],
+        ARRAY['public.outbox_shard_of(text, int)', 'public.outbox_wake_relays()']);
     IF NOT has_schema_privilege('outbox_relay', 'public', 'USAGE') THEN
         GRANT USAGE ON SCHEMA public TO outbox_relay;
-    END IF;
-    IF NOT has_schema_privilege('outbox_writer', 'public', 'USAGE') THEN
-        GRANT USAGE ON SCHEMA public TO outbox_writer;
     END IF;
     GRANT INSERT ON public.outbox TO outbox_writer;
     GRANT SELECT, DELETE, UPDATE (published_at, attempts) ON public.outbox TO outbox_relay;
@@ -243,4 +235,4 @@ BEGIN
 END
 $access$;
 
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

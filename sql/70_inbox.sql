@@ -16,26 +16,42 @@
 -- Run as:   a role with CREATEROLE, or the owner of the database when the two roles exist and it is a member of
 --           inbox_owner.
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
 DO $roles$
 DECLARE
     wanted text;
+    planned text[] := '{}';
 BEGIN
     FOREACH wanted IN ARRAY ARRAY['inbox_owner', 'inbox_consumer'] LOOP
         IF EXISTS (SELECT FROM pg_roles WHERE rolname = wanted AND rolsuper) THEN
             RAISE EXCEPTION 'role % is a superuser', wanted
                 USING ERRCODE = 'object_not_in_prerequisite_state',
-                      DETAIL = 'Each role of the pipeline has the least rights that it needs.',
+                      DETAIL = 'Each role of the pipeline must have only the privileges that it needs.',
                       HINT = format('ALTER ROLE %I NOSUPERUSER, then apply this script again.', wanted);
         END IF;
-        IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = wanted) THEN
-            EXECUTE format('CREATE ROLE %I', wanted);
+        IF to_regrole(wanted) IS NULL THEN
+            planned := planned || format('CREATE ROLE %I;', wanted);
         END IF;
     END LOOP;
-    IF NOT pg_has_role(current_user, 'inbox_owner', 'USAGE') THEN
-        GRANT inbox_owner TO CURRENT_USER;
+    IF NOT coalesce(pg_has_role(to_regrole('inbox_owner'), 'USAGE'),
+            (SELECT rolsuper FROM pg_roles WHERE rolname = current_user)) THEN
+        planned := planned || format('GRANT inbox_owner TO %I;', current_user);
     END IF;
+    IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = 'public') THEN
+        planned := planned || format('CREATE SCHEMA public AUTHORIZATION %I;', current_user);
+    END IF;
+    FOREACH wanted IN ARRAY planned LOOP
+        EXECUTE wanted;
+    END LOOP;
+EXCEPTION WHEN insufficient_privilege THEN
+    RAISE EXCEPTION 'role % lacks privileges to install the inbox', current_user
+        USING ERRCODE = 'insufficient_privilege',
+              DETAIL = SQLERRM,
+              HINT = format(E'Ask an administrator to run this in database %I, then apply this script again:\n%s',
+                  current_database(), array_to_string(planned, E'\n'));
 END
 $roles$;
 
@@ -142,7 +158,10 @@ $indexes$;
 
 DO $ownership$
 DECLARE
+    is_new boolean;
+    counter constant regclass := pg_get_serial_sequence('public.inbox_message', 'seq');
     found record;
+    revocation text;
 BEGIN
     IF NOT (has_schema_privilege('inbox_owner', 'public', 'USAGE')
             AND has_schema_privilege('inbox_owner', 'public', 'CREATE')) THEN
@@ -162,9 +181,22 @@ BEGIN
         END IF;
         EXECUTE format('ALTER TABLE public.%I OWNER TO inbox_owner', found.name);
     END LOOP;
-    -- Mostly PUBLIC has both already; only a hardened database needs the grants.
-    IF NOT has_database_privilege('inbox_consumer', current_database(), 'CONNECT') THEN
+    -- The table's comment is set at the end of this script.
+    is_new := obj_description('public.inbox'::regclass, 'pg_class') IS NULL AND NOT EXISTS (SELECT FROM public.inbox);
+    -- At the first installation only, so that applying this again does not undo a REVOKE.
+    IF is_new AND NOT has_database_privilege('inbox_consumer', current_database(), 'CONNECT') THEN
         EXECUTE format('GRANT CONNECT ON DATABASE %I TO inbox_consumer', current_database());
+    END IF;
+    -- On new tables, other grants come from ALTER DEFAULT PRIVILEGES. On existing ones, a consumer may depend on them.
+    SELECT format('REVOKE ALL ON public.inbox, public.inbox_message, %s FROM ', counter)
+            || string_agg(DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, ', ') INTO revocation
+    FROM pg_class, aclexplode(relacl)
+    WHERE oid IN ('public.inbox'::regclass, 'public.inbox_message'::regclass, counter)
+      AND pg_get_userbyid(grantee) NOT IN ('inbox_owner', 'inbox_consumer');
+    IF revocation IS NOT NULL AND is_new THEN
+        EXECUTE revocation;
+    ELSIF revocation IS NOT NULL THEN
+        RAISE WARNING 'other roles can access the inbox. If that is unintended, run: %', revocation;
     END IF;
     IF NOT has_schema_privilege('inbox_consumer', 'public', 'USAGE') THEN
         GRANT USAGE ON SCHEMA public TO inbox_consumer;
@@ -180,4 +212,4 @@ COMMENT ON TABLE public.inbox IS
 COMMENT ON TABLE public.inbox_message IS
     'Messages that wait for their turn: behind one that failed, or for the processor of the store-then-process variant.';
 
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

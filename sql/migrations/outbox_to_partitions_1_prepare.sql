@@ -5,7 +5,9 @@
 -- Settings: outbox.partition_by, day (default) or hour. Applied again, it may be left out, and must not be another one.
 -- Run as:   a superuser, or the owner of the database as a member of outbox_owner.
 
-SET search_path = pg_catalog, pg_temp;
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
 DO $prepare$
 DECLARE
@@ -42,7 +44,7 @@ BEGIN
             PARTITION BY RANGE (created_at);
         -- A primary key of a partitioned table has the columns that it is partitioned by.
         ALTER TABLE public.outbox_next ADD CONSTRAINT outbox_next_pkey PRIMARY KEY (id, created_at);
-        ALTER TABLE public.outbox_next OWNER TO outbox_owner;
+        CALL public.outbox_adopt(ARRAY['public.outbox_next'], '{}');
         UPDATE public.outbox_upkeep SET partition_by = coalesce(wanted, 'day');
     END IF;
     SELECT partition_by INTO prepared FROM public.outbox_upkeep;
@@ -72,4 +74,4 @@ BEGIN
 END
 $prepare$;
 
-RESET search_path;
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -23,6 +23,7 @@ class ModuleArrowsTest {
     private static final JavaClasses OURS = new ClassFileImporter()
             .importPaths(Stream.of(
                             "smt-outbox-router",
+                            "outbox-sql",
                             "outbox-client",
                             "service",
                             "outbox-admin",
@@ -83,6 +84,7 @@ class ModuleArrowsTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.outboxcdc.client.outbox..",
+                                "io.outboxcdc.sql..",
                                 "java..",
                                 "com.fasterxml.uuid..",
                                 "org.jspecify.annotations..")
@@ -114,8 +116,8 @@ class ModuleArrowsTest {
                 .that()
                 .resideInAPackage("io.outboxcdc.client.upkeep..")
                 .should()
-                .onlyDependOnClassesThat(
-                        resideInAnyPackage("io.outboxcdc.client.upkeep..", "java..", "org.jspecify.annotations.."))
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                        "io.outboxcdc.client.upkeep..", "io.outboxcdc.sql..", "java..", "org.jspecify.annotations.."))
                 .because("an application and the command line run it");
 
         rule.check(OURS);
@@ -129,6 +131,7 @@ class ModuleArrowsTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                         "io.outboxcdc.client.inbox..",
+                        "io.outboxcdc.sql..",
                         "java..",
                         "javax.sql..",
                         "org.apache.kafka..",

@@ -181,7 +181,7 @@ class LeastPrivilegeIT extends EachPostgresVersion {
 
         try (Connection installer = database.connect("installer")) {
             assertThatThrownBy(() -> OutboxSql.inFolder(TestDatabase.SCRIPTS).applyTo(installer))
-                    .hasMessageContaining("role installer may not give REPLICATION to outbox_cdc")
+                    .hasMessageContaining("role installer lacks privileges")
                     .hasMessageContaining("ALTER ROLE outbox_cdc REPLICATION");
         }
     }

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.sql.AppliedScript;
 import io.outboxcdc.stack.sql.OutboxSql;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -97,6 +98,14 @@ final class TestDatabase {
 
     List<AppliedScript> apply(OutboxSql sql) throws SQLException {
         return sql.applyTo(admin);
+    }
+
+    /** Returns the server's notices and warnings. */
+    String install(SqlScripts scripts) throws SQLException {
+        return scripts.applyTo(admin).stream()
+                .flatMap(script -> script.notices().stream())
+                .toList()
+                .toString();
     }
 
     void run(String... statements) throws SQLException {

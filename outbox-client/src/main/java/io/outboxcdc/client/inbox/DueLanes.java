@@ -1,5 +1,7 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.sql.TableName;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -52,10 +54,12 @@ final class DueLanes {
     private static final String LOCK_FAILED_BEYOND = LOCK_FAILED.formatted(">");
 
     private final String consumer;
+    private final TableName table;
     private final long longestDelayMillis;
 
-    DueLanes(String consumer, RetryPolicy retry) {
+    DueLanes(String consumer, RetryPolicy retry, TableName table) {
         this.consumer = consumer;
+        this.table = table;
         this.longestDelayMillis = retry.longestDelayMillis();
     }
 
@@ -69,7 +73,7 @@ final class DueLanes {
     }
 
     private List<UUID> lockNew(Connection connection, UUID after, UUID upTo, int most) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(LOCK_NEW)) {
+        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(LOCK_NEW))) {
             statement.setString(1, consumer);
             statement.setObject(2, after);
             statement.setObject(3, upTo);
@@ -94,7 +98,7 @@ final class DueLanes {
     }
 
     private List<UUID> lockFailed(Connection connection, String sql, long millis, int most) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(sql))) {
             statement.setString(1, consumer);
             statement.setLong(2, millis);
             statement.setInt(3, most);

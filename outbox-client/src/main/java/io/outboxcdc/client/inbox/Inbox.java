@@ -1,5 +1,7 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.sql.TableName;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -36,9 +38,11 @@ public final class Inbox {
             ON CONFLICT DO NOTHING RETURNING message_id""".formatted(ON_DISK);
 
     private final String consumer;
+    private final TableName table;
 
-    private Inbox(String consumer) {
+    private Inbox(String consumer, TableName table) {
         this.consumer = consumer;
+        this.table = table;
     }
 
     /**
@@ -47,11 +51,21 @@ public final class Inbox {
      * @throws IllegalArgumentException when the name is blank
      */
     public static Inbox of(String consumer) {
+        return of(consumer, TableName.INBOX);
+    }
+
+    /** The same for an inbox table other than {@code public.inbox}. */
+    public static Inbox of(String consumer, TableName table) {
         if (consumer.isBlank()) {
             throw new IllegalArgumentException(
                     "The consumer has no name. Give it one that stays, such as its group id.");
         }
-        return new Inbox(consumer);
+        return new Inbox(consumer, table);
+    }
+
+    /** The inbox table. */
+    public TableName table() {
+        return table;
     }
 
     /** The consumer's name. */
@@ -69,7 +83,7 @@ public final class Inbox {
      */
     public boolean claim(Connection connection, String messageId) throws SQLException {
         requireTransaction(connection);
-        try (PreparedStatement statement = connection.prepareStatement(CLAIM)) {
+        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(CLAIM))) {
             statement.setString(1, consumer);
             statement.setString(2, messageId);
             return statement.executeUpdate() == 1;
@@ -90,7 +104,7 @@ public final class Inbox {
             return claimed;
         }
         Set<String> all = new HashSet<>(messageIds);
-        try (PreparedStatement statement = connection.prepareStatement(CLAIM_ALL)) {
+        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(CLAIM_ALL))) {
             statement.setString(1, consumer);
             statement.setArray(2, connection.createArrayOf("text", messageIds.toArray()));
             try (ResultSet row = statement.executeQuery()) {

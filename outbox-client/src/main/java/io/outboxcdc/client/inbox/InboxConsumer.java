@@ -78,7 +78,7 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
             throw new IllegalStateException("This consumer has run before. Build another one.");
         }
         RetryPolicy retry = settings.retry;
-        MessageStore store = new MessageStore(settings.inbox.consumer(), retry);
+        MessageStore store = new MessageStore(settings.inbox.consumer(), retry, settings.inbox.table());
         Intake intake = new Intake(
                 settings.dataSource,
                 settings.inbox,

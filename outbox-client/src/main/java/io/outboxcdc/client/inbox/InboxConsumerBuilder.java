@@ -1,5 +1,7 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.sql.TableName;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -11,11 +13,11 @@ import javax.sql.DataSource;
 /** Describes an {@link InboxConsumer}. Not thread-safe. */
 public final class InboxConsumerBuilder {
 
-    final Inbox inbox;
     final DataSource dataSource;
     final MessageHandler handler;
     final Map<String, Object> kafka = new LinkedHashMap<>();
     final Set<String> topics = new LinkedHashSet<>();
+    Inbox inbox;
     RetryPolicy retry = RetryPolicy.forever();
     int workers = 1;
     boolean storeFirst;
@@ -24,6 +26,12 @@ public final class InboxConsumerBuilder {
         this.inbox = Inbox.of(consumer);
         this.dataSource = dataSource;
         this.handler = handler;
+    }
+
+    /** The inbox table; the default is {@code public.inbox}. */
+    public InboxConsumerBuilder table(TableName table) {
+        inbox = Inbox.of(inbox.consumer(), table);
+        return this;
     }
 
     /** The topics to read. */

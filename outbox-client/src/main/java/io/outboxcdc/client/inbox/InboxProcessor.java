@@ -50,7 +50,7 @@ final class InboxProcessor {
         this.isBrokenOff = isBrokenOff;
         this.outlet = outlet;
         this.counters = counters;
-        DueLanes due = new DueLanes(consumer, retry);
+        DueLanes due = new DueLanes(consumer, retry, store.table());
         this.newLanes = new Rota(due::lockNew);
         this.failedLanes = new Rota((connection, after, most) -> due.lockFailed(connection, most));
     }

@@ -1,5 +1,7 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.sql.TableName;
+
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,11 +32,13 @@ public final class InboxRetention {
 
     private final DataSource dataSource;
     private final String consumer;
+    private final TableName table;
     private final Duration window;
 
-    private InboxRetention(DataSource dataSource, String consumer, Duration window) {
+    private InboxRetention(DataSource dataSource, String consumer, Duration window, TableName table) {
         this.dataSource = dataSource;
         this.consumer = consumer;
+        this.table = table;
         this.window = window;
     }
 
@@ -44,11 +48,16 @@ public final class InboxRetention {
      * @throws IllegalArgumentException when the window is not positive
      */
     public static InboxRetention of(DataSource dataSource, String consumer, Duration window) {
+        return of(dataSource, consumer, window, TableName.INBOX);
+    }
+
+    /** The same for an inbox table other than {@code public.inbox}. */
+    public static InboxRetention of(DataSource dataSource, String consumer, Duration window, TableName table) {
         if (window.isNegative() || window.isZero()) {
             throw new IllegalArgumentException(
                     "The window is " + window + ". Give a positive one, such as InboxRetention.DEFAULT_WINDOW.");
         }
-        return new InboxRetention(dataSource, consumer, window);
+        return new InboxRetention(dataSource, consumer, window, table);
     }
 
     /**
@@ -58,7 +67,8 @@ public final class InboxRetention {
      */
     public boolean forget(String messageId) throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource);
-                PreparedStatement statement = transaction.connection().prepareStatement(FORGET_ONE)) {
+                PreparedStatement statement =
+                        transaction.connection().prepareStatement(table.rewriteInbox(FORGET_ONE))) {
             statement.setString(1, consumer);
             statement.setString(2, messageId);
             boolean forgotten = statement.executeUpdate() > 0;
@@ -78,7 +88,8 @@ public final class InboxRetention {
         int deleted;
         do {
             try (Transaction transaction = Transaction.begin(dataSource);
-                    PreparedStatement statement = transaction.connection().prepareStatement(FORGET)) {
+                    PreparedStatement statement =
+                            transaction.connection().prepareStatement(table.rewriteInbox(FORGET))) {
                 statement.setString(1, consumer);
                 statement.setLong(2, window.toMillis());
                 statement.setInt(3, BATCH);

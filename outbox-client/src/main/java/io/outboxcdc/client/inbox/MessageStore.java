@@ -1,5 +1,7 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.sql.TableName;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -61,17 +63,19 @@ final class MessageStore {
             WHERE seq = ?""";
 
     private final String consumer;
+    private final TableName table;
     private final RetryPolicy retry;
 
-    MessageStore(String consumer, RetryPolicy retry) {
+    MessageStore(String consumer, RetryPolicy retry, TableName table) {
         this.consumer = consumer;
+        this.table = table;
         this.retry = retry;
     }
 
     /** Which of these lanes have messages that wait. */
     Set<UUID> heldLanes(Connection connection, Collection<UUID> lanes) throws SQLException {
         Set<UUID> held = new HashSet<>();
-        try (PreparedStatement statement = connection.prepareStatement(HELD_LANES)) {
+        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(HELD_LANES))) {
             statement.setArray(1, connection.createArrayOf("uuid", lanes.toArray()));
             statement.setString(2, consumer);
             try (ResultSet row = statement.executeQuery()) {
@@ -85,7 +89,7 @@ final class MessageStore {
 
     /** Puts messages at the ends of their lanes. One that is there already stays where it is. */
     void store(Connection connection, List<InboxMessage> messages) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(STORE)) {
+        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(STORE))) {
             for (InboxMessage message : messages) {
                 bind(statement, message, 0);
                 statement.addBatch();
@@ -96,7 +100,7 @@ final class MessageStore {
 
     /** Puts a message whose first attempt has failed at the end of its lane, which is empty. */
     void storeFailed(Connection connection, InboxMessage message, String error) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(STORE)) {
+        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(STORE))) {
             bind(statement, message, 1);
             executeWith(error, 14, statement);
         }
@@ -131,7 +135,7 @@ final class MessageStore {
     /** The first messages of lanes, by rising seq up to an end; fewer when they are large. */
     List<StoredMessage> first(Connection connection, List<UUID> lanes, int ofEach, long end) throws SQLException {
         List<StoredMessage> messages = new ArrayList<>();
-        try (PreparedStatement statement = connection.prepareStatement(READ)) {
+        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(READ))) {
             statement.setArray(1, connection.createArrayOf("uuid", lanes.toArray()));
             statement.setLong(2, retry.longestDelayMillis());
             statement.setString(3, consumer);
@@ -165,7 +169,7 @@ final class MessageStore {
     }
 
     void remove(Connection connection, Collection<Long> seqs) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(REMOVE)) {
+        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(REMOVE))) {
             statement.setArray(1, connection.createArrayOf("bigint", seqs.toArray()));
             statement.executeUpdate();
         }
@@ -174,13 +178,17 @@ final class MessageStore {
     /** Notes a failed attempt at a message; without effect when it is gone. */
     void fail(Connection connection, StoredMessage stored, String error) throws SQLException {
         int attempts = stored.attempts() + 1;
-        try (PreparedStatement statement = connection.prepareStatement(FAIL)) {
+        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(FAIL))) {
             statement.setString(1, state(attempts));
             statement.setInt(2, attempts);
             statement.setLong(4, retry.delayMillis(attempts));
             statement.setLong(5, stored.seq());
             executeWith(error, 3, statement);
         }
+    }
+
+    TableName table() {
+        return table;
     }
 
     RetryPolicy retry() {

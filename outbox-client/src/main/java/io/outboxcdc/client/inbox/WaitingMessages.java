@@ -1,5 +1,7 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.sql.TableName;
+
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -32,10 +34,12 @@ public final class WaitingMessages {
 
     private final DataSource dataSource;
     private final String consumer;
+    private final TableName table;
 
-    private WaitingMessages(DataSource dataSource, String consumer) {
+    private WaitingMessages(DataSource dataSource, String consumer, TableName table) {
         this.dataSource = dataSource;
         this.consumer = consumer;
+        this.table = table;
     }
 
     /**
@@ -48,14 +52,19 @@ public final class WaitingMessages {
 
     /** Those of one consumer. */
     public static WaitingMessages of(DataSource dataSource, String consumer) {
-        return new WaitingMessages(dataSource, consumer);
+        return of(dataSource, consumer, TableName.INBOX);
+    }
+
+    /** The same for an inbox table other than {@code public.inbox}. */
+    public static WaitingMessages of(DataSource dataSource, String consumer, TableName table) {
+        return new WaitingMessages(dataSource, consumer, table);
     }
 
     /** The messages that failed, the oldest first, {@code limit} at most. */
     public List<Failed> failed(int limit) throws SQLException {
         List<Failed> failed = new ArrayList<>();
         try (Transaction transaction = Transaction.begin(dataSource);
-                PreparedStatement statement = transaction.connection().prepareStatement(FAILED)) {
+                PreparedStatement statement = transaction.connection().prepareStatement(table.rewriteInbox(FAILED))) {
             statement.setString(1, consumer);
             statement.setInt(2, limit);
             try (ResultSet row = statement.executeQuery()) {
@@ -91,7 +100,7 @@ public final class WaitingMessages {
 
     private int update(String sql, String... more) throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource);
-                PreparedStatement statement = transaction.connection().prepareStatement(sql)) {
+                PreparedStatement statement = transaction.connection().prepareStatement(table.rewriteInbox(sql))) {
             statement.setString(1, consumer);
             for (int i = 0; i < more.length; i++) {
                 statement.setString(i + 2, more[i]);

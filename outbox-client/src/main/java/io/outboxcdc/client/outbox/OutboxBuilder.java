@@ -1,11 +1,11 @@
 package io.outboxcdc.client.outbox;
 
 import com.fasterxml.uuid.Generators;
+import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 
 import java.util.UUID;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** Builds an {@link Outbox}. Not thread-safe. */
 public final class OutboxBuilder {
@@ -13,7 +13,6 @@ public final class OutboxBuilder {
     /** The router's {@code max.record.bytes}. */
     private static final int MAX_RECORD_BYTES = 1_000_000;
 
-    private static final Pattern TABLE = Pattern.compile("([a-z_][a-z0-9_]*\\.)?[a-z_][a-z0-9_]*");
     private static final JsonWriter NO_JSON = object -> {
         throw new IllegalStateException(
                 "A payload was given as a " + object.getClass().getName()
@@ -30,16 +29,19 @@ public final class OutboxBuilder {
     OutboxBuilder() {}
 
     /**
-     * The table, with or without its schema; {@code public.outbox} if not said.
+     * The table as SQL spells it, such as {@code billing."Outbox"}; the default is {@code public.outbox}. A name without a
+     * schema is resolved by the connection's {@code search_path}.
      *
-     * @throws IllegalArgumentException when it is not a plain name in lower case
+     * @throws IllegalArgumentException when it is not a table name
      */
     public OutboxBuilder table(String name) {
-        if (!TABLE.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "The table '" + name + "' is no plain name. Give it as table or schema.table, in lower case.");
-        }
-        table = name;
+        table = TableName.toSql(name);
+        return this;
+    }
+
+    /** The table; the default is {@code public.outbox}. */
+    public OutboxBuilder table(TableName name) {
+        table = name.sql();
         return this;
     }
 

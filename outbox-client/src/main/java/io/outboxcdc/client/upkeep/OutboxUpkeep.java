@@ -1,6 +1,7 @@
 package io.outboxcdc.client.upkeep;
 
 import io.outboxcdc.client.upkeep.UpkeepStep.Kind;
+import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -34,9 +35,11 @@ public final class OutboxUpkeep {
     private static final int MOST_BATCHES = 200;
 
     private final Connection connection;
+    private final TableName table;
     private final List<UpkeepStep> steps = new ArrayList<>();
 
-    private OutboxUpkeep(Connection connection) {
+    private OutboxUpkeep(Connection connection, TableName table) {
+        this.table = table;
         this.connection = connection;
     }
 
@@ -50,17 +53,23 @@ public final class OutboxUpkeep {
      * @throws SQLException when the database refuses; what was done before stays done
      */
     public static List<UpkeepStep> round(Connection connection) throws SQLException, InterruptedException {
+        return round(connection, TableName.OUTBOX);
+    }
+
+    /** Like {@link #round(Connection)}, for an outbox other than {@code public.outbox}. */
+    public static List<UpkeepStep> round(Connection connection, TableName table)
+            throws SQLException, InterruptedException {
         if (!connection.getAutoCommit()) {
             throw new IllegalArgumentException(
                     "The connection has a transaction of its own, in which a partition cannot be"
                             + " detached without blocking writers. Give a connection in auto-commit mode.");
         }
-        return new OutboxUpkeep(connection).round();
+        return new OutboxUpkeep(connection, table).round();
     }
 
     private List<UpkeepStep> round() throws SQLException, InterruptedException {
         if (!isTrue("SELECT pg_try_advisory_lock(" + LOCK + ")")) {
-            return List.of(new UpkeepStep(Kind.KEPT, "outbox", "another upkeep is running"));
+            return List.of(new UpkeepStep(Kind.KEPT, table.table(), "another upkeep is running"));
         }
         try {
             makePartitions();
@@ -68,7 +77,7 @@ public final class OutboxUpkeep {
             sealPartitions();
             LockRetry.untilItHasTheLock(this::dropPartitions);
         } finally {
-            execute("SELECT pg_advisory_unlock(" + LOCK + ")");
+            execute(table.rewriteOutbox("SELECT pg_advisory_unlock(" + LOCK + ")"));
         }
         return List.copyOf(steps);
     }
@@ -96,10 +105,10 @@ public final class OutboxUpkeep {
             deleted += inBatch;
         }
         if (deleted > 0) {
-            note(Kind.DELETED, "outbox", deleted + (deleted == 1 ? " row" : " rows"));
+            note(Kind.DELETED, table.table(), deleted + (deleted == 1 ? " row" : " rows"));
         }
         if (kept != null) {
-            note(Kind.KEPT, "outbox", "no rows deleted: " + kept);
+            note(Kind.KEPT, table.table(), "no rows deleted: " + kept);
         }
     }
 
@@ -107,8 +116,8 @@ public final class OutboxUpkeep {
 
     private Batch deleteBatch() throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row =
-                        statement.executeQuery("SELECT deleted, kept_because FROM public.outbox_delete_old()")) {
+                ResultSet row = statement.executeQuery(
+                        table.rewriteOutbox("SELECT deleted, kept_because FROM public.outbox_delete_old()"))) {
             row.next();
             return new Batch(row.getLong("deleted"), row.getString("kept_because"));
         }
@@ -151,25 +160,27 @@ public final class OutboxUpkeep {
 
     private Closed closePartition() throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row =
-                        statement.executeQuery("SELECT closed, statement FROM public.outbox_close_partition()")) {
+                ResultSet row = statement.executeQuery(
+                        table.rewriteOutbox("SELECT closed, statement FROM public.outbox_close_partition()"))) {
             row.next();
             return new Closed(row.getString("closed"), row.getString("statement"));
         }
     }
 
     private void detach(String statement) throws SQLException {
+        StringBuilder restore = new StringBuilder("SET lock_timeout = ");
+        read("SELECT quote_literal(current_setting('lock_timeout'))", row -> restore.append(row.getString(1)));
         execute("SET lock_timeout = '" + WAIT_FOR_OTHERS + "'");
         try {
             execute(statement);
         } finally {
-            execute("RESET lock_timeout");
+            execute(restore.toString());
         }
     }
 
     private String seal(String partition) throws SQLException {
-        try (PreparedStatement statement =
-                connection.prepareStatement("SELECT public.outbox_detach_partition(?::name)::text")) {
+        try (PreparedStatement statement = connection.prepareStatement(
+                table.rewriteOutbox("SELECT public.outbox_detach_partition(?::name)::text"))) {
             statement.setString(1, partition);
             try (ResultSet row = statement.executeQuery()) {
                 row.next();
@@ -179,7 +190,8 @@ public final class OutboxUpkeep {
     }
 
     private void keep(String partition, String reason) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement("SELECT public.outbox_note_kept(?::name, ?)")) {
+        try (PreparedStatement statement =
+                connection.prepareStatement(table.rewriteOutbox("SELECT public.outbox_note_kept(?::name, ?)"))) {
             statement.setString(1, partition);
             statement.setString(2, reason);
             statement.execute();
@@ -202,7 +214,7 @@ public final class OutboxUpkeep {
     private boolean read(String query, RowReader reader) throws SQLException {
         boolean any = false;
         try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(query)) {
+                ResultSet rows = statement.executeQuery(table.rewriteOutbox(query))) {
             while (rows.next()) {
                 reader.read(rows);
                 any = true;
@@ -217,7 +229,7 @@ public final class OutboxUpkeep {
 
     private boolean isTrue(String query) throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
+                ResultSet row = statement.executeQuery(table.rewriteOutbox(query))) {
             return row.next() && row.getBoolean(1);
         }
     }

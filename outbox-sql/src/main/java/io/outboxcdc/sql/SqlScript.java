@@ -1,4 +1,4 @@
-package io.outboxcdc.stack.sql;
+package io.outboxcdc.sql;
 
 import org.postgresql.core.NativeQuery;
 import org.postgresql.core.Parser;
@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /** The text of one script, its statements and where they stand. */
 record SqlScript(String name, String text) {
-    private static final Pattern SETTING = Pattern.compile("current_setting\\('(outbox\\.\\w+)'");
+    private static final Pattern SETTING = Pattern.compile("current_setting\\('((?:out|in)box\\.\\w+)'");
 
     private static final Pattern LEADING_SPACE_AND_COMMENTS = Pattern.compile("(?:\\s|--[^\\n]*(?:\\n|\\z))*");
 
@@ -25,9 +25,11 @@ record SqlScript(String name, String text) {
 
     static SqlScript read(Path file) {
         try {
-            return new SqlScript(file.getFileName().toString(), Files.readString(file));
+            // Editors on Windows add a byte order mark, which the server rejects.
+            return new SqlScript(
+                    file.getFileName().toString(), Files.readString(file).replaceFirst("^\uFEFF", ""));
         } catch (IOException e) {
-            throw new OutboxSqlException(
+            throw new SqlScriptException(
                     "Script " + file + " cannot be read (" + e + "). Check the path and its permissions.",
                     file.getFileName().toString(),
                     "",

@@ -1,6 +1,6 @@
-package io.outboxcdc.stack.sql;
+package io.outboxcdc.sql;
 
-import io.outboxcdc.stack.sql.SqlScript.Statement;
+import io.outboxcdc.sql.SqlScript.Statement;
 import org.junit.jupiter.api.Test;
 
 import java.sql.SQLException;

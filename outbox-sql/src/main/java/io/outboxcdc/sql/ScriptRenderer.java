@@ -1,0 +1,87 @@
+package io.outboxcdc.sql;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Replaces the standard names in a script. The scripts are plain SQL without placeholders, so they must spell each name in
+ * one of the forms that {@link #NAME} matches.
+ */
+final class ScriptRenderer {
+
+    /** Constraints, triggers, columns, variables, temporary objects and files: none of these can collide. */
+    private static final String FIXED =
+            "outbox_(?:aggregate_\\w+|headers_object|payload_not_null|record_size|text_encoding"
+                    + "|sealed|event_legal|wake_relays|oid|table|nth|written|script|to_partitions\\w+)"
+                    + "|inbox_(?:\\w+_not_blank|message_state)";
+
+    /** Roles and the event trigger, which no schema contains. */
+    private static final String GLOBAL =
+            "outbox_(?:owner|writer|cdc|monitor|relay|guard_publication)|inbox_(?:owner|consumer)";
+
+    /** One pass, so that a name that was just inserted is never replaced again. The first alternative wins. */
+    private static final Pattern NAME = Pattern.compile(String.join(
+            "|",
+            "(?<qualified>\\bpublic\\.(?:out|in)box\\w*|'outbox upkeep')",
+            "(?<schema>\\bpublic(?=\\.%|'::regnamespace)|(?<=SCHEMA )public\\b)",
+            "(?<schemaText>(?<=')public(?='))",
+            // The last alternative is the default value of a setting.
+            "(?<fixed>\\b(?:" + FIXED + ")\\b|, ''\\), 'outbox'\\))",
+            "(?<global>\\b(?:" + GLOBAL + ")\\b)",
+            "(?<tableText>(?<=')(?:out|in)box\\w*(?='))",
+            "\\b(?:out|in)box_\\w+|(?<=RENAME TO )outbox\\b"));
+
+    private static final Pattern PLAIN_VALUE = Pattern.compile("[\\w.-]+");
+
+    private ScriptRenderer() {}
+
+    static SqlScript rename(SqlScript script, PipelineNames names) {
+        if (names.equals(PipelineNames.STANDARD)) {
+            return script;
+        }
+        boolean isInbox = script.name().contains("inbox");
+        Matcher name = NAME.matcher(script.text());
+        String text = name.replaceAll(match -> Matcher.quoteReplacement(replacement(name, names, isInbox)));
+        text = withDefault(text, "outbox.slot_name", names.slot());
+        text = withDefault(text, "outbox.publication_name", names.publication());
+        text = withDefault(text, "outbox.message_prefix", names.name());
+        text = withDefault(text, "outbox.topic_prefix", names.eventTopicPrefix());
+        return new SqlScript(script.name(), text);
+    }
+
+    /** Changes the default of a setting, in the code and in the script's header. A session can still override it. */
+    static String withDefault(String text, String setting, String value) {
+        if (!PLAIN_VALUE.matcher(value).matches()) {
+            throw new IllegalArgumentException("The value '" + value + "' of " + setting
+                    + " cannot be written into a script. Use letters, digits, dots, hyphens and underscores.");
+        }
+        String read = "current_setting('" + setting + "', true)";
+        String readOr = "coalesce(nullif(" + read + ", ''), '";
+        return text.replaceAll(Pattern.quote(readOr) + "[^']*'\\)|" + Pattern.quote(read), readOr + value + "')")
+                .replaceAll(
+                        "(?m)^(-- +" + Pattern.quote(setting) + " *) (\\S+) \\(default\\)",
+                        "$1 " + value + " (default); standard: $2");
+    }
+
+    private static String replacement(Matcher name, PipelineNames names, boolean isInbox) {
+        String found = name.group();
+        TableName table = isInbox ? names.inbox() : names.outbox();
+        if (name.group("qualified") != null) {
+            return isInbox ? table.rewriteInbox(found) : table.rewriteOutbox(found);
+        }
+        if (name.group("schema") != null) {
+            return TableName.quote(table.schema());
+        }
+        if (name.group("schemaText") != null) {
+            return table.schema();
+        }
+        if (name.group("fixed") != null) {
+            return found;
+        }
+        if (name.group("global") != null) {
+            return names.prefixed(found);
+        }
+        String renamed = table.table() + found.replaceFirst("(?:out|in)box", "");
+        return name.group("tableText") != null || renamed.equals(found) ? renamed : TableName.quote(renamed);
+    }
+}

@@ -1,0 +1,93 @@
+package io.outboxcdc.sql;
+
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Runs one script in one transaction. */
+final class ScriptRunner {
+
+    private ScriptRunner() {}
+
+    /** Returns the server's notices and warnings. */
+    static List<String> apply(Connection connection, SqlScript script, Map<String, String> settings)
+            throws SQLException {
+        List<String> notices = new ArrayList<>();
+        connection.setAutoCommit(false);
+        try {
+            for (Map.Entry<String, String> setting : settings.entrySet()) {
+                set(connection, setting.getKey(), setting.getValue());
+            }
+            for (SqlScript.Statement statement : script.statements()) {
+                execute(connection, script, statement, notices);
+            }
+            connection.commit();
+        } catch (SQLException | RuntimeException e) {
+            rollback(connection, e);
+            throw e;
+        } finally {
+            if (!connection.isClosed()) {
+                connection.setAutoCommit(true);
+            }
+        }
+        return List.copyOf(notices);
+    }
+
+    /** For this transaction only, so that nothing is left in the session. */
+    private static void set(Connection connection, String name, String value) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement("SELECT set_config(?, ?, true)")) {
+            statement.setString(1, name);
+            statement.setString(2, value);
+            statement.execute();
+        }
+    }
+
+    private static void execute(
+            Connection connection, SqlScript script, SqlScript.Statement statement, List<String> notices)
+            throws SQLException {
+        try (Statement jdbc = connection.createStatement()) {
+            jdbc.setEscapeProcessing(false);
+            jdbc.execute(statement.text());
+            for (SQLWarning warning = jdbc.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+                notices.add(warning.getMessage());
+            }
+        } catch (PSQLException e) {
+            throw failure(script, statement, e);
+        }
+    }
+
+    private static SqlScriptException failure(SqlScript script, SqlScript.Statement statement, PSQLException e) {
+        Optional<ServerErrorMessage> server = Optional.ofNullable(e.getServerErrorMessage());
+        int line = script.line(
+                statement, server.map(ServerErrorMessage::getPosition).orElse(0));
+        StringBuilder message = new StringBuilder("Script " + script.name() + ", line " + line + ": ");
+        message.append(server.map(ServerErrorMessage::getMessage).orElseGet(e::getMessage));
+        server.map(ServerErrorMessage::getDetail)
+                .ifPresent(detail -> message.append(". ").append(withoutEnd(detail)));
+        server.map(ServerErrorMessage::getHint)
+                .ifPresent(hint -> message.append(". To do: ").append(hint));
+        String sqlState = Optional.ofNullable(e.getSQLState()).orElse("");
+        return new SqlScriptException(message.toString(), script.name(), sqlState, e);
+    }
+
+    private static String withoutEnd(String sentence) {
+        return sentence.endsWith(".") ? sentence.substring(0, sentence.length() - 1) : sentence;
+    }
+
+    private static void rollback(Connection connection, Exception failure) {
+        try {
+            connection.rollback();
+        } catch (SQLException e) {
+            failure.addSuppressed(e);
+        }
+    }
+}

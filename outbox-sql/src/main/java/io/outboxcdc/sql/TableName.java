@@ -1,0 +1,134 @@
+package io.outboxcdc.sql;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A schema and a table, spelled as in the catalog. The tables and functions that support an outbox or inbox are in its
+ * schema and are named {@code <table>_<suffix>}.
+ */
+public record TableName(String schema, String table) {
+
+    /** The outbox of the scripts as shipped. */
+    public static final TableName OUTBOX = new TableName("public", "outbox");
+
+    /** The inbox of the scripts as shipped. */
+    public static final TableName INBOX = new TableName("public", "inbox");
+
+    private static final int MAX_IDENTIFIER_BYTES = 63;
+    private static final String PART = "(\"(?:[^\"]|\"\"){1,63}\"|[\\p{L}\\p{N}_$-]+)";
+    private static final Pattern QUALIFIED = Pattern.compile("(?:" + PART + "\\.)?" + PART);
+    private static final Pattern PLAIN = Pattern.compile("[a-z_][a-z0-9_]*");
+    private static final Pattern UPPER_CASE = Pattern.compile("[A-Z]+");
+    private static final Pattern OUTBOX_REFERENCE =
+            Pattern.compile("(?<quote>'?)\\bpublic\\.outbox(?<suffix>_\\w+|\\b)|'public\\.%I'|'outbox upkeep'");
+    private static final Pattern INBOX_REFERENCE = Pattern.compile("(?<quote>'?)\\bpublic\\.inbox(?<suffix>_\\w+|\\b)");
+
+    public TableName {
+        if (schema.isEmpty() || table.isEmpty() || (schema + table).indexOf('\0') >= 0) {
+            throw new IllegalArgumentException("A schema or table name must not be empty or contain U+0000.");
+        }
+    }
+
+    /**
+     * Reads {@code table} or {@code schema.table} as SQL does: unquoted parts are folded to lower case. The default schema is
+     * {@code public}.
+     *
+     * @throws IllegalArgumentException when the text is not such a name
+     */
+    public static TableName parse(String text) {
+        return parse(text, "public");
+    }
+
+    /** Like {@link #parse(String)}, with another default schema. */
+    public static TableName parse(String text, String defaultSchema) {
+        Matcher parts = parts(text);
+        return new TableName(parts.group(1) == null ? defaultSchema : unquote(parts.group(1)), unquote(parts.group(2)));
+    }
+
+    /** Quotes a name that {@link #parse(String)} accepts, without adding a schema. */
+    public static String toSql(String text) {
+        TableName name = parse(text);
+        return parts(text).group(1) == null ? quote(name.table) : name.sql();
+    }
+
+    /** Both parts as quoted identifiers. */
+    public String sql() {
+        return quote(schema) + "." + quote(table);
+    }
+
+    /** A supporting table or function: {@code related("slot")} of {@code public.outbox} is {@code public.outbox_slot}. */
+    public TableName related(String suffix) {
+        return new TableName(schema, table + "_" + suffix);
+    }
+
+    /**
+     * Adapts SQL that was written for {@code public.outbox} to this outbox. Replaces {@code public.outbox} and {@code
+     * public.outbox_*}, as identifiers or at the start of a string literal, the format {@code 'public.%I'}, and the advisory
+     * lock key {@code 'outbox upkeep'}.
+     */
+    public String rewriteOutbox(String sql) {
+        return equals(OUTBOX) ? sql : rewrite(OUTBOX_REFERENCE.matcher(sql));
+    }
+
+    /** Like {@link #rewriteOutbox}, for {@code public.inbox} and {@code public.inbox_*}. */
+    public String rewriteInbox(String sql) {
+        return equals(INBOX) ? sql : rewrite(INBOX_REFERENCE.matcher(sql));
+    }
+
+    /** The name for messages and configuration files; {@link #parse} reads it back. Use {@link #sql} in statements. */
+    @Override
+    public String toString() {
+        return readable(schema) + "." + readable(table);
+    }
+
+    static String quote(String identifier) {
+        return '"' + identifier.replace("\"", "\"\"") + '"';
+    }
+
+    private static Matcher parts(String text) {
+        Matcher parts = QUALIFIED.matcher(text.strip());
+        if (!parts.matches()) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a table name. Give it as table or schema.table, with"
+                            + " double quotes around a part that has capitals or special characters.");
+        }
+        return parts;
+    }
+
+    private String rewrite(Matcher reference) {
+        return reference.replaceAll(match -> Matcher.quoteReplacement(replacement(reference)));
+    }
+
+    private String replacement(Matcher reference) {
+        return switch (reference.group()) {
+            case "'public.%I'" -> openLiteral(quote(schema).replace("%", "%%")) + ".%I'";
+            case "'outbox upkeep'" -> openLiteral(sql()) + " upkeep'";
+            default -> {
+                String name = new TableName(schema, table + reference.group("suffix")).sql();
+                yield reference.group("quote").isEmpty() ? name : openLiteral(name);
+            }
+        };
+    }
+
+    private static String openLiteral(String text) {
+        return "'" + text.replace("'", "''");
+    }
+
+    private static String readable(String identifier) {
+        return PLAIN.matcher(identifier).matches() ? identifier : quote(identifier);
+    }
+
+    private static String unquote(String part) {
+        // PostgreSQL folds ASCII letters only.
+        String name = part.startsWith("\"")
+                ? part.substring(1, part.length() - 1).replace("\"\"", "\"")
+                : UPPER_CASE.matcher(part).replaceAll(letters -> letters.group().toLowerCase(Locale.ROOT));
+        if (name.getBytes(StandardCharsets.UTF_8).length > MAX_IDENTIFIER_BYTES) {
+            throw new IllegalArgumentException("The name '" + name + "' exceeds PostgreSQL's limit of 63 bytes.");
+        }
+        return name;
+    }
+}
