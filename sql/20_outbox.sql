@@ -40,7 +40,7 @@ BEGIN
             RAISE EXCEPTION 'setting outbox.partition_by is "%" and public.outbox is there already, %', partition_by,
                     CASE WHEN is_partitioned THEN 'partitioned' ELSE 'not partitioned' END
                 USING ERRCODE = 'object_not_in_prerequisite_state',
-                      HINT = 'Leave the setting out, or see docs/how-to/move-to-a-partitioned-outbox.md.';
+                      HINT = 'Leave the setting out, or see docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.';
         END IF;
         RETURN;
     END IF;

@@ -87,7 +87,7 @@ BEGIN
                   HINT = CASE WHEN EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = existing.oid
                           AND prrelid = to_regclass('public.outbox_unpartitioned'))
                       THEN 'The outbox was moved to partitions. When and how the former table leaves the publication is in '
-                          'docs/how-to/move-to-a-partitioned-outbox.md, step 3.'
+                          'docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox, step 3.'
                       ELSE 'Take another name: SET outbox.publication_name = ''...'', and the same in '
                           'publication.name of the connector. Do not drop a publication that a slot reads.' END;
     END IF;
@@ -153,7 +153,7 @@ BEGIN
                       THEN 'To give the pipeline up, drop the slot first. Where no slot reads this publication: '
                           'SET outbox.allow_publication_drop = on.'
                       ELSE 'Apply 30_publication.sql with outbox.publish_created_at = on, drop the column, and apply the '
-                          'script again as before.' END || ' See docs/how-to/restore-a-publication.md.';
+                          'script again as before.' END || ' See docs/how-to/recover-a-slot.md#after-a-dropped-publication.';
     END IF;
 END
 $source$;

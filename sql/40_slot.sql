@@ -106,7 +106,7 @@ BEGIN
     IF has_table_privilege('public.outbox', 'SELECT') THEN
         IF EXISTS (SELECT FROM public.outbox) THEN
             RAISE WARNING 'rows that are in public.outbox already come before slot % and will not be published', slot
-                USING HINT = 'To publish them, see step 6 of "When a slot is lost or gone" in sql/README.md.';
+                USING HINT = 'To publish them, see step 3 of docs/how-to/recover-a-slot.md#without-outboxctl.';
         END IF;
     END IF;
     IF has_failover THEN

@@ -85,7 +85,7 @@ BEGIN
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   DETAIL = problems,
                   HINT = 'ALTER TABLE public.inbox RENAME TO inbox_old, apply this script again, then keep the rows as '
-                      'docs/how-to/migrate-an-inbox.md says.';
+                      'docs/how-to/use-the-inbox.md#migrate-an-existing-inbox says.';
     END IF;
 END
 $shape$;

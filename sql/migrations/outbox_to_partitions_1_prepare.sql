@@ -1,6 +1,6 @@
 -- From a plain outbox to a partitioned one, first part: makes public.outbox_next beside the outbox, partitioned, with the
 -- same columns and checks, in the same publications. PostgreSQL 14 to 18. May be applied again before the swap,
--- also to make more partitions. Nobody waits for it. See docs/how-to/move-to-a-partitioned-outbox.md.
+-- also to make more partitions. Nobody waits for it. See docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.
 --
 -- Settings: outbox.partition_by, day (default) or hour. Applied again, it may be left out, and must not be another one.
 -- Run as:   a superuser, or the owner of the database as a member of outbox_owner.
@@ -52,7 +52,7 @@ BEGIN
         RAISE EXCEPTION 'setting outbox.partition_by is "%" and public.outbox_next is partitioned by %', wanted, prepared
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   HINT = format('Leave the setting out to go on by %s. To change it, undo this step as '
-                      'docs/how-to/move-to-a-partitioned-outbox.md says, then apply this script again.', prepared);
+                      'docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox says, then apply this script again.', prepared);
     END IF;
     WHILE EXISTS (SELECT FROM public.outbox_make_partitions('public.outbox_next')) LOOP
     END LOOP;

@@ -1,6 +1,6 @@
 -- From a plain outbox to a partitioned one, second part: public.outbox_next becomes public.outbox, and what was the outbox
 -- stays as public.outbox_unpartitioned, closed to writers, until upkeep drops it by the rule of every sealed partition.
--- PostgreSQL 14 to 18. Applied again it does nothing. See docs/how-to/move-to-a-partitioned-outbox.md.
+-- PostgreSQL 14 to 18. Applied again it does nothing. See docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.
 --
 -- The swap needs the outbox to itself for a moment. It waits for that no longer than lock_timeout_ms of outbox_upkeep, so
 -- writers queue no longer; then it lets them through and tries again. A statement that waits finds the new outbox.
@@ -53,7 +53,7 @@ BEGIN
         RAISE EXCEPTION 'public.outbox_next cannot take the place of public.outbox yet'
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   DETAIL = problems,
-                  HINT = 'See "Swap" in docs/how-to/move-to-a-partitioned-outbox.md.';
+                  HINT = 'See step 2 of docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.';
     END IF;
     FOR attempt IN 1..attempts LOOP
         BEGIN

@@ -20,17 +20,21 @@ public final class DocumentedBlocks {
      * @param page its place below the project's root
      */
     public static List<String> of(String page, String language) {
+        return in(read(page), language);
+    }
+
+    private static String read(String page) {
         Path file = TestHome.path().resolve(page);
         try {
-            return in(Files.readString(file), language);
+            return Files.readString(file);
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read " + file, e);
         }
     }
 
     /** The blocks of one language below one heading of a file, in their order. */
-    public static List<String> in(Path file, String heading, String language) throws IOException {
-        String after = Files.readString(file).split("## " + Pattern.quote(heading) + "\n", 2)[1];
+    public static List<String> in(String page, String heading, String language) {
+        String after = read(page).split("## " + Pattern.quote(heading) + "\n", 2)[1];
         return in(NEXT_SECTION.split(after, 2)[0], language);
     }
 

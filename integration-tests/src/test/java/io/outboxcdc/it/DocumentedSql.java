@@ -1,7 +1,5 @@
 package io.outboxcdc.it;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 
 /** The SQL that a page shows, for the tests that run it. */
@@ -18,8 +16,8 @@ public final class DocumentedSql {
         return DocumentedBlocks.of("docs/" + page, "sql");
     }
 
-    /** The blocks below one heading of a file, in their order. */
-    public static List<String> in(Path file, String heading) throws IOException {
-        return DocumentedBlocks.in(file, heading, "sql");
+    /** The blocks of one section of a page below {@code docs}, in their order. */
+    public static List<String> of(String page, String heading) {
+        return DocumentedBlocks.in("docs/" + page, heading, "sql");
     }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Each test that the page of guarantees calls as a witness is there. What would break: a promise that nothing shows. */
+/** Each test that the fault matrix cites exists. What would break: a promise that nothing shows. */
 class GuaranteesTest {
 
     private static final Pattern WITNESS =
@@ -26,7 +26,7 @@ class GuaranteesTest {
 
     @Test
     void everyWitnessIsATest() throws IOException {
-        String page = Files.readString(Path.of("../docs/concepts/guarantees.md"));
+        String page = Files.readString(Path.of("../docs/reference/fault-matrix.md"));
         Map<String, String> tests = testSources();
 
         List<String> unknown = WITNESS.matcher(page)

@@ -160,7 +160,7 @@ abstract class PipelineContract {
     void aDeadLetterIsSentAgainAsTheDocsSay() throws Exception {
         UUID id = outbox.insertUnchecked(OutboxRow.of("a/b").key("again"));
         topics.await("outbox.dead-letter", id, SOON);
-        String page = Files.readString(TestHome.path().resolve("docs/how-to/send-a-dead-letter-again.md"));
+        String page = Files.readString(TestHome.path().resolve("docs/how-to/redrive-dead-letters.md"));
         int begin = page.indexOf("WITH again");
 
         outbox.execute(page.substring(begin, page.indexOf("```", begin)).replace(":'id'", "'" + id + "'"));

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,7 +27,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ReadmeIT {
 
     private static final Path README = TestHome.path().resolve("README.md");
-    private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(#[^)]*)?\\)");
 
     @Test
     void theEventOfTheReadmeBecomesTheRecordOfTheReadme() throws Exception {
@@ -68,26 +66,9 @@ class ReadmeIT {
     }
 
     @Test
-    void everyLinkOfEveryPageLeadsSomewhere() throws IOException {
-        List<Path> pages;
-        try (Stream<Path> docs = Files.walk(TestHome.path().resolve("docs"))) {
-            pages = Stream.concat(
-                            docs.filter(file -> file.toString().endsWith(".md")),
-                            Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "sql/README.md")
-                                    .map(TestHome.path()::resolve))
-                    .toList();
-        }
-
-        assertThat(pages.stream().flatMap(ReadmeIT::deadLinks)).isEmpty();
-    }
-
-    private static Stream<String> deadLinks(Path page) {
-        return LINK.matcher(read(page))
-                .results()
-                .map(MatchResult::group)
-                .map(link -> link.replaceAll("^\\]\\(|(#[^)]*)?\\)$", ""))
-                .filter(target -> !Files.exists(page.resolveSibling(target)))
-                .map(target -> page + " -> " + target);
+    void theFirstCommandDeliversEveryEvent() throws Exception {
+        assertThat(Shell.run(block("./outboxctl demo"), Map.of()))
+                .contains("100 events: 0 lost, 0 duplicated, 0 out of order");
     }
 
     private static String asTheReadmeShows(ConsumerRecord<byte[], byte[]> record) {

@@ -11,7 +11,7 @@ public final class BrokerMain {
 
     /**
      * With version 2 (KIP-890) a producer's commit can overtake its records, and an exactly-once task then fails;
-     * {@code docs/decisions/0007} has the whole story. Kafka's own default is 2.
+     * {@code docs/concepts/design-choices.md#kafka-transactions} has the whole story. Kafka's own default is 2.
      */
     private static final String TRANSACTIONS = "transaction.version=1";
 

@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("faults")
 class ConnectorUpgradeIT {
 
-    private static final String PAGE = "docs/how-to/upgrade-debezium-and-connect.md";
+    private static final String PAGE = "docs/how-to/upgrade.md";
     private static final Duration SOON = Duration.ofMinutes(3);
     private static final Pattern REFUSAL = Pattern.compile("(?m)^  \\[(\\S+)] ");
 
@@ -72,8 +72,10 @@ class ConnectorUpgradeIT {
     /** By the page's command, which may fail for nothing else. */
     private static List<String> settingsRefusedBy(StackWorker worker, FaultStack stack, Profile profile)
             throws Exception {
-        String command =
-                DocumentedBlocks.of(PAGE, "sh").get(0).strip().replace(Profile.EXACTLY_ONCE.file(), profile.file());
+        String command = DocumentedBlocks.in(PAGE, "Plugin, Debezium and Kafka Connect", "sh")
+                .get(0)
+                .strip()
+                .replace(Profile.EXACTLY_ONCE.file(), profile.file());
         String output = Shell.run(
                 command + " || echo FAILED",
                 Map.of(

@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
- * The guard of the publication, and the steps of docs/how-to/restore-a-publication.md for when somebody has got round it. What would
+ * The guard of the publication, and the steps of docs/how-to/recover-a-slot.md#after-a-dropped-publication for when somebody has got round it. What would
  * break: rows that are skipped in silence, or a slot that stands still for ever.
  */
 @Tag("faults")

@@ -18,7 +18,7 @@ import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Whatever becomes of a slot: nothing is lost after the steps of "When a slot is lost or gone" in sql/README.md. */
+/** Whatever becomes of a slot: nothing is lost after the steps of docs/how-to/recover-a-slot.md. */
 class SlotFaultsIT extends PipelineTrials {
 
     private static final Duration SOON = Duration.ofMinutes(5);
@@ -163,7 +163,7 @@ class SlotFaultsIT extends PipelineTrials {
     }
 
     private void sendAgain(String since) throws Exception {
-        String again = DocumentedSql.in(SCRIPTS.resolve("README.md"), "When a slot is lost or gone")
+        String again = DocumentedSql.of("how-to/recover-a-slot.md", "Without outboxctl")
                 .get(0);
         stack.execute(again.replace("2026-01-31 12:00+00", since));
     }

@@ -2,11 +2,9 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.DocumentedBlocks;
 import io.outboxcdc.it.Shell;
-import io.outboxcdc.it.TestHome;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.OutboxPipeline;
 
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -14,10 +12,10 @@ import java.util.regex.Pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The one command of "When a slot is lost or gone" in sql/README.md, with what has to be done before and after it. */
+/** The one command of docs/how-to/recover-a-slot.md, with what has to be done before and after it. */
 final class SlotRecovery {
 
-    private static final Path PAGE = TestHome.path().resolve("sql/README.md");
+    private static final String PAGE = "docs/how-to/recover-a-slot.md";
     private static final Pattern SERVER = Pattern.compile("--server (\\d+)");
 
     private SlotRecovery() {}
@@ -34,7 +32,7 @@ final class SlotRecovery {
         stack.awaitNoReader();
         connect.deleteOffsets(OutboxPipeline.CONNECTOR);
 
-        String command = DocumentedBlocks.in(PAGE, "When a slot is lost or gone", "sh")
+        String command = DocumentedBlocks.in(PAGE, "Step by step", "sh")
                 .get(0)
                 .strip()
                 .replace("2026-01-31T12:00:00Z", since)

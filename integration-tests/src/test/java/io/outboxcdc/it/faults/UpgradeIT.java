@@ -25,13 +25,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The database moves to a newer major version by the steps of docs/how-to/upgrade-postgresql.md, while applications try to write.
+ * The database moves to a newer major version by the steps of docs/how-to/upgrade.md, while applications try to write.
  * What would break: events of the old server are lost with its slot, or all of them come once more.
  */
 @Tag("faults")
 class UpgradeIT {
 
-    private static final String PAGE = "docs/how-to/upgrade-postgresql.md";
+    private static final String PAGE = "docs/how-to/upgrade.md";
     private static final Duration SOON = Duration.ofMinutes(2);
 
     private static final int READ_ONLY = 0;
@@ -108,6 +108,6 @@ class UpgradeIT {
     }
 
     private static String[] statements(int block) {
-        return DocumentedBlocks.of(PAGE, "sql").get(block).split(";\\s*");
+        return DocumentedBlocks.in(PAGE, "PostgreSQL", "sql").get(block).split(";\\s*");
     }
 }

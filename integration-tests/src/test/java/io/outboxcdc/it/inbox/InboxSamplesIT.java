@@ -117,7 +117,7 @@ class InboxSamplesIT {
     }
 
     private static void statements(InboxStack stack) throws Exception {
-        List<String> upserts = DocumentedSql.of("concepts/natural-idempotence.md");
+        List<String> upserts = DocumentedSql.of("how-to/use-the-inbox.md", "Idempotent upserts");
         stack.execute(upserts.get(0));
         for (int time = 0; time < 2; time++) {
             stack.execute(upserts.get(1));
@@ -126,8 +126,10 @@ class InboxSamplesIT {
                 .containsExactly("42 PAID 7");
         stack.execute(upserts.get(1).replace("'PAID', 7", "'PLACED', 6"));
         assertThat(stack.query("SELECT status FROM order_view")).containsExactly("PAID");
-        for (String statement : DocumentedSql.of("how-to/use-the-inbox.md")) {
-            stack.execute(statement);
+        for (String section : List.of("Set up", "Failed messages")) {
+            for (String statement : DocumentedSql.of("how-to/use-the-inbox.md", section)) {
+                stack.execute(statement);
+            }
         }
     }
 }

@@ -16,7 +16,7 @@ import java.util.Objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The compatibility test of {@code docs/how-to/evolve-payloads.md}, as a writer's build would hold it. */
+/** The compatibility test of {@code docs/how-to/write-events.md#evolve-payloads}, as a writer's build would hold it. */
 class OrderPlacedCompatibilityTest {
 
     /** The newest version; what older ones do not have may be null. */

@@ -51,7 +51,7 @@ class InboxMigrationIT extends EachPostgresVersion {
         database.run(
                 "CREATE TABLE inbox (message_id uuid PRIMARY KEY, processed_at timestamp NOT NULL)",
                 "INSERT INTO inbox SELECT gen_random_uuid(), now() - n * interval '1 minute' FROM generate_series(1, 1000) n");
-        List<String> statements = DocumentedSql.of("how-to/migrate-an-inbox.md");
+        List<String> statements = DocumentedSql.of("how-to/use-the-inbox.md", "Migrate an existing inbox");
         assertThat(statements).hasSize(2);
 
         database.run(statements.get(0));

@@ -18,7 +18,7 @@ import static io.outboxcdc.it.sql.Upkeep.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** The steps of docs/how-to/move-to-a-partitioned-outbox.md, as far as a database shows them. */
+/** The steps of docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox, as far as a database shows them. */
 class PartitionMoveIT extends EachPostgresVersion {
     private static final String PUBLISHED = "SELECT DISTINCT array_to_string(array(SELECT attname FROM pg_attribute"
             + " WHERE attrelid = prrelid AND attnum = ANY (prattrs) ORDER BY attnum), ',') FROM pg_publication_rel";
@@ -164,7 +164,8 @@ class PartitionMoveIT extends EachPostgresVersion {
         assertThatThrownBy(this::prepare)
                 .hasMessageContaining("is \"hour\" and public.outbox_next is partitioned by day")
                 .hasMessageContaining("undo this step");
-        database.run(DocumentedSql.of("how-to/move-to-a-partitioned-outbox.md").get(0));
+        database.run(DocumentedSql.of("how-to/keep-the-outbox-small.md", "Partition an existing outbox")
+                .get(0));
         prepare();
         database.run("RESET outbox.partition_by");
         prepare();

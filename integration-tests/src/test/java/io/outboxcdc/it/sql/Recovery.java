@@ -30,11 +30,11 @@ final class Recovery {
         return database.query("SELECT substring(encode(data, 'escape') FROM 'key-[0-9]+') FROM " + CHANGES);
     }
 
-    /** The steps of "When a slot is lost or gone" in sql/README.md, for all events; a script is put into the folder. */
+    /** The steps of docs/how-to/recover-a-slot.md, for all events; a script is put into the folder. */
     static void recoverByHand(TestDatabase database, Path folder) throws Exception {
         database.run("SELECT pg_drop_replication_slot('outbox')", "DELETE FROM outbox_slot");
         database.apply(ScriptFolder.only(Files.createTempDirectory(folder, "slot"), "40_slot.sql"));
-        database.run(DocumentedSql.in(TestDatabase.SCRIPTS.resolve("README.md"), "When a slot is lost or gone")
+        database.run(DocumentedSql.of("how-to/recover-a-slot.md", "Without outboxctl")
                 .get(0)
                 .replace("2026-01-31 12:00+00", "2020-01-01"));
     }

@@ -259,7 +259,7 @@ class RedeliveryIT extends EachPostgresVersion {
         assertThat(database.insertsInSlot()).isEqualTo(2);
     }
 
-    /** The steps of "When a slot is lost or gone" in sql/README.md. */
+    /** The steps of docs/how-to/recover-a-slot.md. */
     @Test
     void byHandThoseOfAllPartitionsAreSentAgainInTheirOrderToo(@TempDir Path slot) throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");

@@ -58,7 +58,7 @@ class SlotIT extends EachPostgresVersion {
         assertThat(database.query(SLOTS)).isEmpty();
     }
 
-    /** The steps of "When a slot is lost or gone" in sql/README.md. */
+    /** The steps of docs/how-to/recover-a-slot.md. */
     @Test
     void eventsOfALostSlotAreSentAgainByTheReadme(@TempDir Path slot, @TempDir Path grants) throws Exception {
         database.apply();
@@ -70,7 +70,7 @@ class SlotIT extends EachPostgresVersion {
                 "REVOKE INSERT ON outbox FROM outbox_writer", "DELETE FROM outbox_slot WHERE slot_name = 'outbox'");
         List<AppliedScript> made = database.apply(ScriptFolder.only(slot, "40_slot.sql"));
         assertThatThrownBy(() -> database.runAs("shop", Events.INSERT)).hasMessageContaining("permission denied");
-        database.run(DocumentedSql.in(TestDatabase.SCRIPTS.resolve("README.md"), "When a slot is lost or gone")
+        database.run(DocumentedSql.of("how-to/recover-a-slot.md", "Without outboxctl")
                 .get(0));
         database.apply(ScriptFolder.only(grants, "50_grants.sql"));
         database.runAs("shop", Events.INSERT);

@@ -16,10 +16,10 @@ import java.util.concurrent.CompletionException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The first step of docs/how-to/upgrade-postgresql.md. What would break: an event that is written after the last look at the slot. */
+/** The first step of docs/how-to/upgrade.md#postgresql. What would break: an event that is written after the last look at the slot. */
 class UpgradeStepsIT extends EachPostgresVersion {
 
-    private static final List<String> BLOCKS = DocumentedSql.of("how-to/upgrade-postgresql.md");
+    private static final List<String> BLOCKS = DocumentedSql.of("how-to/upgrade.md", "PostgreSQL");
     private static final String NOBODY_CAN_WRITE = BLOCKS.get(1);
     private static final Duration SOON = Duration.ofMinutes(3);
 

@@ -105,7 +105,7 @@ class WriterSamplesIT {
 
     @Test
     void theStatementsOfTheHowToForOtherLanguages() throws SQLException, IOException {
-        List<String> statements = DocumentedSql.of("how-to/write-events-without-the-library.md");
+        List<String> statements = DocumentedSql.of("how-to/write-events.md");
         assertThat(statements).hasSize(3);
 
         for (String statement : statements) {
@@ -126,7 +126,7 @@ class WriterSamplesIT {
     @Test
     void theirStatementsWithParameters() throws SQLException, IOException {
         List<String> statements = Pattern.compile("`(INSERT INTO outbox [^`]+)`")
-                .matcher(Files.readString(TestHome.path().resolve("docs/how-to/write-events-without-the-library.md")))
+                .matcher(Files.readString(TestHome.path().resolve("docs/how-to/write-events.md")))
                 .results()
                 .map(found -> found.group(1).replace("%s", "?").replaceAll("\\$\\d", "?"))
                 .toList();

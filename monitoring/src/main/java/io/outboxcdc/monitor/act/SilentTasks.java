@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Finds tasks that have died while Kafka Connect goes on saying RUNNING; docs/decisions/0035 says how that comes about. Not
+ * Finds tasks that have died while Kafka Connect goes on saying RUNNING; docs/concepts/design-choices.md#the-monitor-takes-only-safe-actions says how that comes about. Not
  * thread-safe.
  */
 final class SilentTasks {

@@ -40,18 +40,37 @@ public final class Manual {
 
     /** The page of this path as HTML; empty when there is none. */
     static Optional<String> at(String path) throws IOException {
+        Optional<String> replacement = MovedPages.replacement(path);
+        if (replacement.isPresent()) {
+            return replacement.map(Manual::redirect);
+        }
         Optional<URL> file = file(path);
         if (file.isEmpty()) {
             return Optional.empty();
         }
         try (InputStream content = file.get().openStream()) {
             String text = new String(content.readAllBytes(), StandardCharsets.UTF_8);
-            return Optional.of(html(path, file.get().getPath().endsWith(MARKDOWN) ? text : asMarkdown(path, text)));
+            String markdown = file.get().getPath().endsWith(MARKDOWN) ? text : asMarkdown(path, text);
+            return Optional.of(MovedPages.withFormerAnchors(fileName(path), html(path, markdown)));
         }
     }
 
+    /** A refresh keeps status 200 for clients that do not follow redirects, and discards the stale fragment. */
+    private static String redirect(String target) {
+        return """
+                <!doctype html>
+                <meta http-equiv="refresh" content="0; url=%1$s">
+                <title>Moved</title>
+                <p>This page has moved to <a href="%1$s">%1$s</a>.</p>
+                """.formatted(target);
+    }
+
+    private static String fileName(String path) {
+        return path.endsWith("/") ? path + "README" + MARKDOWN : path;
+    }
+
     private static Optional<URL> file(String path) {
-        String name = path.endsWith("/") ? path + "README" + MARKDOWN : path;
+        String name = fileName(path);
         return PATH.matcher(name).matches()
                 ? Optional.ofNullable(Manual.class.getResource("manual" + name))
                 : Optional.empty();

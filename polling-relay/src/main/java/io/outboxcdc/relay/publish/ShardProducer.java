@@ -72,7 +72,8 @@ final class ShardProducer implements AutoCloseable {
                     stopAtTimeout(future);
                 }
             }
-            // Before the commit is asked for: see docs/decisions/0007 on commits that overtake records.
+            // Before the commit is asked for: see docs/concepts/design-choices.md#kafka-transactions on commits that
+            // overtake records.
             awaitAll(sent);
             if (refusals(records, sent).isEmpty()) {
                 producer.sendOffsetsToTransaction(offset, group);

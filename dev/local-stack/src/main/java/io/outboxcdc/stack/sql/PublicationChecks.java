@@ -23,7 +23,7 @@ final class PublicationChecks {
                 publication(),
                 "it does not exist in database " + database,
                 "Apply sql/30_publication.sql before sql/40_slot.sql, or correct publication.name. Where it was there before,"
-                        + " stop the connector first, and follow docs/how-to/restore-a-publication.md.");
+                        + " stop the connector first, and follow docs/how-to/recover-a-slot.md#after-a-dropped-publication.");
     }
 
     /** A table that does not exist is a finding already and not one of the publication. */

@@ -1,0 +1,46 @@
+package io.outboxcdc.monitor.serve;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Pattern;
+
+/** Former addresses of the manual, which survive in bookmarks, tickets and the error hints of installed SQL. */
+final class MovedPages {
+
+    private static final Properties MOVED = load();
+
+    private MovedPages() {}
+
+    /** The address that replaces a removed page. */
+    static Optional<String> replacement(String path) {
+        return path.contains("#") ? Optional.empty() : Optional.ofNullable(MOVED.getProperty(path));
+    }
+
+    /** Browsers do not send the fragment, so a renamed heading must carry its former anchors itself. */
+    static String withFormerAnchors(String path, String html) {
+        String prefix = path + "#";
+        String result = html;
+        for (String former : MOVED.stringPropertyNames()) {
+            if (former.startsWith(prefix)) {
+                result = result.replaceFirst(
+                        "<h\\d id=\"" + Pattern.quote(MOVED.getProperty(former)) + "\">",
+                        "<span id=\"" + former.substring(prefix.length()) + "\"></span>$0");
+            }
+        }
+        return result;
+    }
+
+    private static Properties load() {
+        try (InputStream content = Objects.requireNonNull(MovedPages.class.getResourceAsStream("moved.properties"))) {
+            Properties moved = new Properties();
+            moved.load(content);
+            return moved;
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot read moved.properties from the monitor's jar", e);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.outboxcdc.monitor.serve;
+
+import org.commonmark.Extension;
+import org.commonmark.ext.gfm.tables.TablesExtension;
+import org.commonmark.ext.heading.anchor.HeadingAnchorExtension;
+import org.commonmark.parser.Parser;
+import org.commonmark.renderer.html.HtmlRenderer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Checks the whole repository's links into the manual. It lives here because this module renders Markdown. */
+class DocumentationLinksTest {
+
+    private static final Path HOME = Path.of("..").toAbsolutePath().normalize();
+    private static final List<Extension> EXTENSIONS =
+            List.of(TablesExtension.create(), HeadingAnchorExtension.create());
+    private static final Pattern LINK = Pattern.compile("<(?:a href|img src)=\"([^\"]+)\"");
+    private static final Pattern POINTER =
+            Pattern.compile("(?<!\"/|\\w/)\\b(?:(?:docs|sql)/[\\w/-]+\\.md(?:#[\\w-]+)?|docs/decisions/\\d+)");
+    private static final String SOURCES = ".*\\.(java|sql|xml|yml|json|properties|js|html|sh)|Dockerfile|build|run";
+
+    private final Map<Path, String> rendered = new HashMap<>();
+
+    @Test
+    void everyLinkAndAnchorInMarkdownResolves() throws IOException {
+        assertThat(files(HOME, ".*\\.md")).contains(HOME.resolve(Manual.RUNBOOK));
+        assertThat(brokenLinks(HOME)).isEmpty();
+    }
+
+    @Test
+    void everyPageThatCodeOrConfigurationNamesExists() throws IOException {
+        assertThat(brokenPointers(HOME)).isEmpty();
+    }
+
+    @Test
+    void missingPagesAnchorsAndImagesAreReported(@TempDir Path home) throws IOException {
+        Files.writeString(home.resolve("a.md"), "# A `b`\n[ok](#a-b) [x](#c) [x](b.md) ![x](c.png) `[code](d.md)`");
+        Files.writeString(home.resolve("a.sql"), "-- See " + Manual.RUNBOOK + ".");
+
+        assertThat(brokenLinks(home)).containsExactly("a.md -> #c", "a.md -> b.md", "a.md -> c.png");
+        assertThat(brokenPointers(home)).containsExactly("a.sql -> " + Manual.RUNBOOK);
+    }
+
+    private List<String> brokenLinks(Path home) throws IOException {
+        List<String> broken = new ArrayList<>();
+        for (Path page : files(home, ".*\\.md")) {
+            Matcher link = LINK.matcher(html(page));
+            while (link.find()) {
+                if (!resolves(page, URI.create(link.group(1)))) {
+                    broken.add(home.relativize(page) + " -> " + link.group(1));
+                }
+            }
+        }
+        return broken;
+    }
+
+    private List<String> brokenPointers(Path home) throws IOException {
+        List<String> broken = new ArrayList<>();
+        for (Path source : files(home, SOURCES)) {
+            Matcher pointer = POINTER.matcher(Files.readString(source, StandardCharsets.ISO_8859_1));
+            while (pointer.find()) {
+                if (!resolves(home.resolve("README.md"), URI.create(pointer.group()))) {
+                    broken.add(home.relativize(source) + " -> " + pointer.group());
+                }
+            }
+        }
+        return broken;
+    }
+
+    private boolean resolves(Path page, URI link) throws IOException {
+        if (link.isAbsolute()) {
+            return true;
+        }
+        Path target = link.getPath().isEmpty()
+                ? page
+                : page.resolveSibling(link.getPath()).normalize();
+        return Files.exists(target)
+                && (link.getFragment() == null || html(target).contains("id=\"" + link.getFragment() + "\""));
+    }
+
+    private String html(Path page) throws IOException {
+        String html = rendered.get(page);
+        if (html == null) {
+            Parser parser = Parser.builder().extensions(EXTENSIONS).build();
+            html = HtmlRenderer.builder().extensions(EXTENSIONS).build().render(parser.parse(Files.readString(page)));
+            rendered.put(page, html);
+        }
+        return html;
+    }
+
+    private static List<Path> files(Path folder, String names) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> entries = Files.list(folder)) {
+            for (Path entry :
+                    entries.filter(DocumentationLinksTest::isCurrentSource).toList()) {
+                if (Files.isDirectory(entry)) {
+                    found.addAll(files(entry, names));
+                } else if (entry.getFileName().toString().matches(names)) {
+                    found.add(entry);
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Test fixtures and the redirect table name pages of earlier releases on purpose. */
+    private static boolean isCurrentSource(Path entry) {
+        return !entry.getFileName().toString().matches("\\.(?!ci$).*|target|moved\\.properties")
+                && !entry.endsWith("src/test/resources");
+    }
+}
