@@ -85,7 +85,7 @@ final class DatabaseDetails {
                     .ifPresent(why -> sentences.add(Words.sentence("The last round of upkeep failed: " + why)));
         }
         if (rule == AlertRule.PREFLIGHT) {
-            sentences.add(String.join("; ", database.preflight()) + ".");
+            sentences.addAll(database.preflight());
         }
         return String.join("\n", sentences);
     }

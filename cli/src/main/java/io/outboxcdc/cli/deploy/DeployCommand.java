@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.JdbcUrlText;
@@ -138,7 +139,7 @@ public final class DeployCommand implements Callable<Integer> {
         } else if (dryRun) {
             out.println("Nothing was done.");
         } else {
-            List<Problem> found = deployment.apply(review);
+            List<Finding> found = deployment.apply(review);
             tell(wanted, found, "");
             out.println("Connector " + wanted.name() + (found.isEmpty() ? " delivers." : " runs."));
         }
@@ -156,9 +157,11 @@ public final class DeployCommand implements Callable<Integer> {
         return missing.isEmpty() ? "" : "not looked at: " + String.join(", ", missing);
     }
 
-    private void tell(Wanted wanted, List<Problem> problems, String limits) {
+    private void tell(Wanted wanted, List<Finding> problems, String limits) {
         PrintWriter out = command.commandLine().getOut();
-        problems.stream().filter(problem -> !problem.refuses()).forEach(problem -> out.println("  note  " + problem));
+        problems.stream()
+                .filter(problem -> !problem.blocksDeployment())
+                .forEach(problem -> out.println("  note  " + problem));
         if (!limits.isEmpty()) {
             out.println("  " + limits);
         }
@@ -186,8 +189,9 @@ public final class DeployCommand implements Callable<Integer> {
         }
     }
 
-    private static void refuse(Wanted wanted, List<Problem> problems) {
-        List<Problem> refusals = problems.stream().filter(Problem::refuses).toList();
+    private static void refuse(Wanted wanted, List<Finding> problems) {
+        List<Finding> refusals =
+                problems.stream().filter(Finding::blocksDeployment).toList();
         if (!refusals.isEmpty()) {
             throw new CommandFailure("connector " + wanted.name() + " is not deployed:\n"
                     + refusals.stream().map(problem -> "  " + problem).collect(Collectors.joining("\n")));

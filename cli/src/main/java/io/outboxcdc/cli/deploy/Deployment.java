@@ -1,9 +1,12 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Checks;
+import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.slot.Situation.Reader;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.Reading;
-import io.outboxcdc.monitor.core.SettingRules;
 import io.outboxcdc.monitor.core.StoredOffset;
 import io.outboxcdc.monitor.read.ConnectReader;
 import io.outboxcdc.stack.ConfigCheck;
@@ -50,7 +53,7 @@ public final class Deployment {
      * @param changes a line for each setting that would change, secrets masked
      */
     public record Review(
-            boolean isWhole, Optional<ConnectorFacts> existing, List<Problem> problems, List<String> changes) {
+            boolean isWhole, Optional<ConnectorFacts> existing, List<Finding> problems, List<String> changes) {
 
         /** Whether a deployment may have been killed between creating the connector, which it does stopped, and its start. */
         public boolean mayBeHalfDeployed() {
@@ -60,18 +63,16 @@ public final class Deployment {
     }
 
     /** What the file alone tells, misspelt names among it. */
-    public static List<Problem> reviewAlone(Wanted wanted) {
-        List<Problem> problems = new ArrayList<>(ofSettings(wanted));
+    public static List<Finding> reviewAlone(Wanted wanted) {
+        List<Finding> problems = new ArrayList<>(ofSettings(wanted));
         problems.addAll(WorkerReview.problems(
                 wanted.settings(), new ConfigCheck(KnownSettings.of(wanted.settings()), Map.of())));
         problems.addAll(RouterReview.problems(wanted.settings()));
         return wanted.judge(problems);
     }
 
-    private static List<Problem> ofSettings(Wanted wanted) {
-        return SettingRules.findings(wanted.settings()).stream()
-                .map(Problem::of)
-                .toList();
+    private static List<Finding> ofSettings(Wanted wanted) {
+        return Checks.run(Pipeline.of(wanted.settings()), Facts.none(wanted.name()));
     }
 
     /**
@@ -80,27 +81,33 @@ public final class Deployment {
      * @throws StackException when Kafka Connect cannot be asked
      */
     public Review review() throws InterruptedException {
-        List<Problem> problems = new ArrayList<>(ofSettings(wanted));
+        List<Finding> problems = new ArrayList<>();
         Map<String, String> meant;
         try {
             ConfigCheck check = connect.validate(name, wanted.json());
             problems.addAll(WorkerReview.problems(wanted.settings(), check));
             meant = WorkerReview.asMeant(wanted.settings(), check, wanted.accepted());
         } catch (StackException e) {
-            problems.add(Problem.refusal(
+            problems.add(Finding.error(
                     "KAFKA_CONNECT",
-                    "the worker cannot check the settings",
-                    String.valueOf(e.getMessage()),
+                    "worker",
+                    "the worker cannot check the settings: " + e.getMessage(),
                     "See that it runs and --connect-url leads there; --wait SECONDS waits for a worker that is starting."
                             + " If it names a setting, correct that."));
+            problems.addAll(ofSettings(wanted));
             return new Review(false, Optional.empty(), wanted.judge(problems), List.of());
         }
-        problems.addAll(KafkaReview.problems(wanted.settings(), wanted.kafka()));
-        problems.addAll(ofDatabase(meant, () -> existing().map(this::reader)));
         Map<String, ConnectorFacts> all = all();
-        problems.addAll(SharedSlot.problems(name, wanted.settings(), all.values()));
+        Facts facts = new Facts(
+                name,
+                all.values().stream().map(ConnectorFacts::forChecks).toList(),
+                wanted.database().flatMap(address -> new DatabaseReview(address, meant).catalog(problems)),
+                wanted.kafka().isPresent() ? KafkaReview.read(wanted.kafka().get(), problems) : Optional.empty());
+        problems.addAll(Checks.run(Pipeline.of(meant), facts));
+        if (facts.database().isPresent()) {
+            problems.addAll(ofOffset(meant, () -> existing().map(this::reader)));
+        }
         Optional<ConnectorFacts> existing = Optional.ofNullable(all.get(name));
-        existing.flatMap(this::otherPrefix).ifPresent(problems::add);
         List<String> changes =
                 SettingsDiff.lines(existing.map(ConnectorFacts::config).orElse(Map.of()), wanted.settings());
         return new Review(true, existing, wanted.judge(problems), changes);
@@ -113,12 +120,12 @@ public final class Deployment {
      *     not deployed
      * @throws StackException when it fails, with the root cause in the first line
      */
-    public List<Problem> apply(Review review) {
+    public List<Finding> apply(Review review) {
         if (review.existing().isEmpty()) {
             connect.createStopped(name, wanted.json());
             // Offsets outlive their connector, and are seen only while there is one of its name.
-            List<Problem> problems = wanted.judge(ofDatabase(wanted.settings(), this::created)).stream()
-                    .filter(Problem::refuses)
+            List<Finding> problems = wanted.judge(ofOffset(wanted.settings(), this::created)).stream()
+                    .filter(Finding::blocksDeployment)
                     .toList();
             if (!problems.isEmpty()) {
                 connect.delete(name);
@@ -150,7 +157,7 @@ public final class Deployment {
                 && slot().map(sign -> sign.look().isPresent()).orElse(true);
     }
 
-    private List<Problem> start(Review review, UntilStarted connector) {
+    private List<Finding> start(Review review, UntilStarted connector) {
         DeliverySign sign = slot().orElseGet(() -> DeliverySign.inOffsets(connect, name));
         ConnectorStart start = new ConnectorStart(connect, name, sign);
         Runnable change = () -> {
@@ -174,13 +181,13 @@ public final class Deployment {
         return List.of();
     }
 
-    private Problem unseen() {
-        return new Problem(
+    private Finding unseen() {
+        return Finding.warning(
                 "DELIVERY_NOT_SEEN",
-                "connector " + name + " is RUNNING, and its offset has not moved for " + DELIVERY.toSeconds() + " s",
-                "without " + HEARTBEAT + " it does so with events only, so nobody can tell whether it delivers",
-                "Give --jdbc-url to look at the slot, or write an event.",
-                false);
+                "connector " + name,
+                "connector " + name + " is RUNNING, but no progress was observed: without " + HEARTBEAT
+                        + " only events advance it",
+                "Write an event, then run outboxctl verify.");
     }
 
     /** The root cause and what to do, in one line: the trace is in the status, and can hold pieces of records. */
@@ -194,9 +201,9 @@ public final class Deployment {
                         String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));
     }
 
-    private List<Problem> ofDatabase(Map<String, String> settings, Supplier<Optional<Reader>> connector) {
+    private List<Finding> ofOffset(Map<String, String> settings, Supplier<Optional<Reader>> connector) {
         return wanted.database()
-                .map(address -> new DatabaseReview(address, settings).problems(connector))
+                .map(address -> new DatabaseReview(address, settings).offset(connector))
                 .orElse(List.of());
     }
 
@@ -222,20 +229,8 @@ public final class Deployment {
                 .orElseThrow(() -> new StackException(reading.reason().orElse("") + "."));
     }
 
-    private Optional<Problem> otherPrefix(ConnectorFacts existing) {
-        String before = existing.config().getOrDefault(PREFIX, "");
-        return before.equals(wanted.settings().get(PREFIX))
-                ? Optional.empty()
-                : Optional.of(new Problem(
-                        PREFIX,
-                        "connector " + name + " has the prefix " + before,
-                        "its position is stored under it: what the slot has not confirmed is delivered again",
-                        "Keep the prefix, unless that is meant.",
-                        false));
-    }
-
     private Reader reader(ConnectorFacts found) {
-        if (otherPrefix(found).isPresent()) {
+        if (Pipeline.of(found.config()).differsFrom(Pipeline.of(wanted.settings()), PREFIX)) {
             return Reader.of(found, Optional.empty());
         }
         Optional<StoredOffset> offset = found.offset()

@@ -1,11 +1,13 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.kafka.KafkaCluster;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.SupportedVersionRange;
 import org.apache.kafka.common.KafkaException;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -13,34 +15,28 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Asks the brokers for their topics and their version, and lets others judge. */
+/** Reads Kafka's facts for a deployment. */
 final class KafkaReview {
 
     private static final long BOUND_SECONDS = 20;
 
     private KafkaReview() {}
 
-    /** @param kafka properties of a client; without them only the allowed types are compared with each other */
-    static List<Problem> problems(Map<String, String> settings, Optional<Properties> kafka)
-            throws InterruptedException {
-        if (kafka.isEmpty()) {
-            return TopicReview.collisions(settings, Set.of());
-        }
-        try (Admin admin = Admin.create(kafka.get())) {
-            List<Problem> problems = new ArrayList<>(
-                    TopicReview.collisions(settings, admin.listTopics().names().get(BOUND_SECONDS, TimeUnit.SECONDS)));
-            BrokerReview.lostEnds(admin.describeFeatures()
-                            .featureMetadata()
-                            .get(BOUND_SECONDS, TimeUnit.SECONDS)
-                            .supportedFeatures())
-                    .ifPresent(problems::add);
-            return problems;
+    /** Empty when Kafka cannot be read, which adds a finding. */
+    static Optional<KafkaCluster> read(Properties client, List<Finding> findings) throws InterruptedException {
+        try (Admin admin = Admin.create(client)) {
+            Set<String> topics = admin.listTopics().names().get(BOUND_SECONDS, TimeUnit.SECONDS);
+            SupportedVersionRange metadata = admin.describeFeatures()
+                    .featureMetadata()
+                    .get(BOUND_SECONDS, TimeUnit.SECONDS)
+                    .supportedFeatures()
+                    .get("metadata.version");
+            return Optional.of(new KafkaCluster(metadata == null ? 0 : metadata.maxVersion(), topics));
         } catch (ExecutionException | TimeoutException | KafkaException e) {
-            return List.of(Problem.refusal(
-                    "KAFKA",
-                    "Kafka cannot be asked for its topics",
-                    String.valueOf(Optional.ofNullable(e.getMessage()).orElse("no answer")),
-                    "Correct --bootstrap-servers, or leave it out: topics are then not looked at."));
+            String problem = "cannot list Kafka's topics: " + Objects.toString(e.getMessage(), "no response");
+            findings.add(Finding.error(
+                    "KAFKA", "brokers", problem, "Correct --bootstrap-servers, or omit it to skip the Kafka checks."));
+            return Optional.empty();
         }
     }
 }

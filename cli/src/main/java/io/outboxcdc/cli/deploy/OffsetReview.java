@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.Situation.Reader;
 import io.outboxcdc.cli.slot.Situation.Slot;
@@ -16,7 +17,7 @@ import java.util.Optional;
 /** Whether the offset that Connect has stored for a connector fits the slot and the server that it is to read. */
 final class OffsetReview {
 
-    private static final String RECOVER = "see \"When a slot is lost or gone\" in sql/README.md";
+    private static final String RECOVER = "see docs/how-to/recover-a-slot.md";
 
     private OffsetReview() {}
 
@@ -25,7 +26,7 @@ final class OffsetReview {
      *
      * @param slot the slot that the connector is to read
      */
-    static List<Problem> problems(String slot, Situation situation) {
+    static List<Finding> problems(String slot, Situation situation) {
         Optional<StoredOffset> stored = situation.reader().flatMap(Reader::offset);
         Optional<Lsn> offset = stored.flatMap(StoredOffset::farthest);
         if (offset.isEmpty()) {
@@ -36,10 +37,11 @@ final class OffsetReview {
         String forget = forget(connector);
         Lsn end = situation.server().end();
         if (offset.get().isAfter(end)) {
-            return List.of(Problem.refusal(
+            return List.of(Finding.error(
                     "OFFSET_AHEAD",
-                    keeps + ", and the server's WAL ends at " + end,
-                    "the connector would run and deliver nothing until the server has come there",
+                    "connector " + connector,
+                    keeps + ", and the server's WAL ends at " + end
+                            + ": the connector would run and deliver nothing until the server has come there",
                     "Find out whether this is the right server, restored or failed over. If it is, " + forget + "."));
         }
         if (situation.slot().isEmpty()) {
@@ -47,27 +49,29 @@ final class OffsetReview {
             if (!situation.reader().orElseThrow().slot().equals(slot)) {
                 return List.of();
             }
-            return List.of(Problem.refusal(
+            return List.of(Finding.error(
                     "OFFSET_WITHOUT_SLOT",
-                    keeps + ", and slot " + slot + " is not there",
-                    "what was committed since then is in no slot",
+                    "connector " + connector,
+                    keeps + ", and slot " + slot + " is not there: what was committed since then is in no slot",
                     "Make the slot anew and send again what is missing: " + RECOVER + "."));
         }
         if (isUnread(situation)
                 && offset.get().isAfter(situation.server().registered().orElseThrow())) {
-            return List.of(Problem.refusal(
+            return List.of(Finding.error(
                     "OFFSET_OF_ANOTHER_SLOT",
+                    "connector " + connector,
                     keeps + ", and nobody has read slot " + slot + " since it was registered at "
-                            + situation.server().registered().get(),
-                    "the offset comes from another slot or server, and what was committed in between would never be"
+                            + situation.server().registered().get()
+                            + ": the offset comes from another slot or server, and what was committed in between would never be"
                             + " delivered",
                     "Unless the connector has just had its first start here, " + forget + "."));
         }
         return Gap.between(situation.slot().flatMap(Slot::confirmed), stored)
-                .map(gap -> Problem.refusal(
+                .map(gap -> Finding.error(
                         "OFFSET_GAP",
-                        keeps + ", and slot " + slot + " has confirmed " + gap.slot(),
-                        Words.bytes(gap.bytes()) + " of WAL in between would never be delivered",
+                        "connector " + connector,
+                        keeps + ", and slot " + slot + " has confirmed " + gap.slot() + ": " + Words.bytes(gap.bytes())
+                                + " of WAL in between would never be delivered",
                         "Stop the connector, " + forget + ", and send the rows again that were committed in between ("
                                 + RECOVER + ")."))
                 .stream()
@@ -79,13 +83,14 @@ final class OffsetReview {
      *
      * @param late how many transactions before the offset were committed after its time
      */
-    static Problem passed(String connector, Lsn offset, Instant time, long late) {
-        return Problem.refusal(
+    static Finding passed(String connector, Lsn offset, Instant time, long late) {
+        return Finding.error(
                 "OFFSET_PASSED",
+                "connector " + connector,
                 "Kafka Connect has stored offset " + offset + " of " + time.truncatedTo(ChronoUnit.SECONDS)
                         + " for connector " + connector + ", and transactions before that position were committed"
-                        + " later, " + late + " at least",
-                "the server was restored, or somebody has set the offset forward, and their events would never be delivered",
+                        + " later, " + late
+                        + " at least: the server was restored, or somebody has set the offset forward, and their events would never be delivered",
                 "In that case " + forget(connector)
                         + ". It then goes on where the slot stands. Run outboxctl verify afterwards.");
     }

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.router.OutboxRouter;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -19,7 +20,7 @@ final class RouterReview {
 
     private RouterReview() {}
 
-    static List<Problem> problems(Map<String, String> settings) {
+    static List<Finding> problems(Map<String, String> settings) {
         return Arrays.stream(settings.getOrDefault("transforms", "").split(",", -1))
                 .map(alias -> "transforms." + alias.strip() + ".")
                 .filter(prefix -> OutboxRouter.class.getName().equals(settings.get(prefix + "type")))
@@ -27,7 +28,7 @@ final class RouterReview {
                 .toList();
     }
 
-    private static Optional<Problem> refusal(String prefix, Map<String, String> settings) {
+    private static Optional<Finding> refusal(String prefix, Map<String, String> settings) {
         try (OutboxRouter<SourceRecord> router = new OutboxRouter<>()) {
             Map<String, String> options = new HashMap<>();
             // Names that it does not know are a problem of their own.
@@ -40,10 +41,10 @@ final class RouterReview {
             router.configure(options);
             return Optional.empty();
         } catch (ConfigException e) {
-            return Optional.of(Problem.refusal(
+            return Optional.of(Finding.error(
                     prefix.substring(0, prefix.length() - 1),
-                    "the router refuses its options",
-                    String.valueOf(e.getMessage()),
+                    "router",
+                    "the router refuses its options: " + e.getMessage(),
                     "Correct them."));
         }
     }

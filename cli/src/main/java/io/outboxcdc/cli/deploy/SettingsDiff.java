@@ -1,6 +1,6 @@
 package io.outboxcdc.cli.deploy;
 
-import io.outboxcdc.monitor.core.SecretRules;
+import io.outboxcdc.admin.check.SecretRules;
 
 import java.util.ArrayList;
 import java.util.List;

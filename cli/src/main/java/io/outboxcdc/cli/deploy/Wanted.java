@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.util.List;
@@ -28,9 +29,9 @@ public record Wanted(
     }
 
     /** The problems, of which those that are accepted refuse nothing. */
-    List<Problem> judge(List<Problem> problems) {
+    List<Finding> judge(List<Finding> problems) {
         return problems.stream()
-                .map(problem -> accepted.contains(problem.subject()) ? problem.accepted() : problem)
+                .map(problem -> accepted.contains(problem.code()) ? problem.accepted() : problem)
                 .toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.service.NearestName;
 import io.outboxcdc.stack.ConfigCheck;
 
@@ -28,16 +29,19 @@ final class WorkerReview {
 
     private WorkerReview() {}
 
-    static List<Problem> problems(Map<String, String> settings, ConfigCheck check) {
-        List<Problem> problems = new ArrayList<>();
+    static List<Finding> problems(Map<String, String> settings, ConfigCheck check) {
+        List<Finding> problems = new ArrayList<>();
         check.problems()
-                .forEach((setting, errors) -> errors.forEach(error -> problems.add(
-                        Problem.refusal(setting, "the worker refuses " + setting, error, remedy(setting, error)))));
+                .forEach((setting, errors) -> errors.forEach(error -> problems.add(Finding.error(
+                        setting,
+                        "setting " + setting,
+                        "the worker refuses " + setting + ": " + error,
+                        remedy(setting, error)))));
         for (String setting : unknown(settings, check)) {
-            problems.add(Problem.refusal(
+            problems.add(Finding.error(
                     setting,
-                    "nobody knows a setting " + setting,
-                    "Kafka Connect ignores it in silence",
+                    "setting " + setting,
+                    "nobody knows a setting " + setting + ": Kafka Connect ignores it in silence",
                     NearestName.of(setting, check.knownKeys())
                             .map(nearest -> "Did you mean " + nearest + "?")
                             .orElse("Remove it.")));

@@ -1,12 +1,12 @@
 package io.outboxcdc.cli.maintain;
 
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.sql.OutboxPreflight;
-import io.outboxcdc.stack.sql.OutboxTarget;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -61,7 +61,7 @@ public final class MaintainCommand implements Callable<Integer> {
             return OutboxUpkeep.round(connection);
         } catch (SQLException e) {
             if (NOT_THERE.contains(String.valueOf(e.getSQLState()))
-                    && OutboxPreflight.isOfRelay(connection, OutboxTarget.standard())) {
+                    && new CatalogReader(connection).isOfRelay(TableId.parse("outbox"))) {
                 throw new CommandFailure(
                         "the polling relay publishes the outbox in " + address
                                 + ", and removes its rows by itself after retention.ms: it needs no upkeep."

@@ -1,9 +1,10 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Finding;
 import org.junit.jupiter.api.Test;
 
-import java.util.Map;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Properties;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,9 +16,8 @@ class KafkaReviewTest {
         Properties client = new Properties();
         client.setProperty("bootstrap.servers", "kafka");
 
-        assertThat(KafkaReview.problems(Map.of(), Optional.of(client)))
-                .singleElement()
-                .asString()
-                .contains("Kafka cannot be asked for its topics", "Correct --bootstrap-servers");
+        List<Finding> findings = new ArrayList<>();
+        assertThat(KafkaReview.read(client, findings)).isEmpty();
+        assertThat(findings).singleElement().asString().contains("[KAFKA]", "Correct --bootstrap-servers");
     }
 }

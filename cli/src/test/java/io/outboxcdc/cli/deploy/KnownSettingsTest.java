@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Finding;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,7 +32,7 @@ class KnownSettingsTest {
     @ParameterizedTest
     @MethodSource("shipped")
     void everySettingOfTheShippedFilesIsKnown(Path file) throws IOException {
-        assertThat(Deployment.reviewAlone(wanted(settings(file)))).noneMatch(Problem::refuses);
+        assertThat(Deployment.reviewAlone(wanted(settings(file)))).noneMatch(Finding::blocksDeployment);
     }
 
     @ParameterizedTest
@@ -45,7 +46,7 @@ class KnownSettingsTest {
         settings.put(misspelt, "x");
 
         assertThat(Deployment.reviewAlone(wanted(settings)))
-                .filteredOn(Problem::refuses)
+                .filteredOn(Finding::blocksDeployment)
                 .singleElement()
                 .satisfies(
                         problem -> assertThat(problem.toString()).contains(misspelt, "Did you mean " + nearest + "?"));

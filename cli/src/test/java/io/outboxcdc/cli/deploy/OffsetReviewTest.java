@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.Situation.Reader;
 import io.outboxcdc.cli.slot.Situation.Server;
@@ -31,7 +32,7 @@ class OffsetReviewTest {
     void anOffsetHasToLieBetweenTheSlotAndTheServersEnd(
             @Nullable String slot, @Nullable String offset, String end, @Nullable String problem) {
         assertThat(OffsetReview.problems("outbox", situation(slot, offset, end)))
-                .extracting(Problem::subject)
+                .extracting(Finding::code)
                 .isEqualTo(Optional.ofNullable(problem).stream().toList());
     }
 

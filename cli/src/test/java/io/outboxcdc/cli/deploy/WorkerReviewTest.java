@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.stack.ConfigCheck;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +44,7 @@ class WorkerReviewTest {
 
         assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
                 .singleElement()
-                .extracting(Problem::remedy)
+                .extracting(Finding::fix)
                 .asString()
                 .contains("database.password");
     }
@@ -69,7 +70,7 @@ class WorkerReviewTest {
                 Map.of("transforms.outbox.type", List.of("Class x.Router not found")));
 
         assertThat(WorkerReview.problems(settings, check))
-                .extracting(Problem::subject)
+                .extracting(Finding::code)
                 .containsExactly("transforms.outbox.type");
     }
 }

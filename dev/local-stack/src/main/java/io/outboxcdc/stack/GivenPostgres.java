@@ -1,7 +1,7 @@
 package io.outboxcdc.stack;
 
-import io.outboxcdc.stack.sql.OutboxPreflight;
-import io.outboxcdc.stack.sql.OutboxTarget;
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.model.TableId;
 
 import java.net.UnknownHostException;
 import java.sql.Connection;
@@ -29,7 +29,7 @@ final class GivenPostgres {
                 ResultSet result = statement.executeQuery("SHOW wal_level")) {
             result.next();
             walLevel = result.getString(1);
-            ofRelay = OutboxPreflight.isOfRelay(connection, OutboxTarget.standard());
+            ofRelay = new CatalogReader(connection).isOfRelay(TableId.parse("outbox"));
         } catch (SQLException e) {
             String hint = address.password().isEmpty()
                     ? " No password was given: it may stand in the URL or in PGPASSWORD."

@@ -131,6 +131,7 @@ public final class OutboxPipeline implements AutoCloseable {
         prepare(given, given.user(), home, consent.applySql());
     }
 
+    @SuppressWarnings("deprecation") // The local stack runs exactly the configuration that the facade assumes.
     private static void prepare(PostgresAddress database, String connectorsRole, Path home, boolean applySql) {
         String place = database.host() + ":" + database.port() + "/" + database.database();
         try (Connection connection = database.connect()) {

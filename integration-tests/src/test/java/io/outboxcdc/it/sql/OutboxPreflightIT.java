@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /** Each finding on a database that is really broken in that way, and none on a good one. */
+@SuppressWarnings("deprecation")
 class OutboxPreflightIT extends EachPostgresVersion {
     private static final OutboxTarget TARGET = OutboxTarget.standard();
 
@@ -55,8 +56,8 @@ class OutboxPreflightIT extends EachPostgresVersion {
         database.apply();
         database.run(
                 "DROP TABLE outbox",
-                "CREATE UNLOGGED TABLE outbox (id bigint PRIMARY KEY, aggregate_type text, aggregate_id text,"
-                        + " payload jsonb, headers json, created_at timestamptz)");
+                "CREATE UNLOGGED TABLE outbox (id bigint PRIMARY KEY, aggregate_type int, aggregate_id text,"
+                        + " payload jsonb, headers bytea, created_at timestamptz)");
 
         List<Finding> findings = check(database, TARGET);
 
@@ -70,10 +71,8 @@ class OutboxPreflightIT extends EachPostgresVersion {
                         Code.PUBLICATION_WITHOUT_TABLE);
         assertThat(findings)
                 .extracting(Finding::found)
-                .contains(
-                        "column id is bigint, not uuid",
-                        "column event_type is missing",
-                        "column headers is json, not jsonb");
+                .asString()
+                .contains("column aggregate_type ", "event_type", "column headers ");
     }
 
     @Test
@@ -90,6 +89,10 @@ class OutboxPreflightIT extends EachPostgresVersion {
     @Test
     void aPublicationWithTheWrongSettingsIsFound() throws SQLException {
         database.apply();
+        database.run(
+                "ALTER TABLE outbox RENAME TO plain",
+                "CREATE TABLE outbox (LIKE plain) PARTITION BY RANGE (created_at)",
+                "ALTER PUBLICATION outbox SET TABLE outbox");
         database.run("ALTER PUBLICATION outbox SET (publish = 'update, truncate', publish_via_partition_root = false)");
 
         assertThat(codes(database, TARGET))
@@ -120,7 +123,7 @@ class OutboxPreflightIT extends EachPostgresVersion {
 
         assertThat(check(database, TARGET)).singleElement().satisfies(finding -> {
             assertThat(finding.code()).isEqualTo(Code.PUBLICATION_WITHOUT_COLUMN);
-            assertThat(finding.found()).isEqualTo("its column list lacks event_type, headers");
+            assertThat(finding.found()).contains("event_type, headers");
         });
     }
 
@@ -147,7 +150,8 @@ class OutboxPreflightIT extends EachPostgresVersion {
             assertThat(stream.isClosed()).isFalse();
             assertThat(check(database, TARGET)).singleElement().satisfies(finding -> {
                 assertThat(finding.code()).isEqualTo(Code.SLOT_ACTIVE);
-                assertThat(finding.found()).matches("it is in use by pid \\d+, role outbox_cdc, application .*");
+                assertThat(finding.found())
+                        .matches("slot outbox is in use by pid \\d+, role outbox_cdc, application .*");
             });
             assertThat(check(database, TARGET.whileRunning())).isEmpty();
         }

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.monitor.core.ExpectedSlot;
 import io.outboxcdc.monitor.core.Observation;
 import io.outboxcdc.monitor.core.OutboxFacts;
@@ -213,8 +214,11 @@ class SlotReadingIT extends EachPostgresVersion {
         database.run("DROP SCHEMA tenant CASCADE");
     }
 
-    private PublicationFacts publication() {
-        return requireNonNull(read().publications().get("outbox"));
+    private Catalog.Publication publication() {
+        return requireNonNull(read().publications().get("outbox"))
+                .catalog()
+                .publication()
+                .orElseThrow();
     }
 
     @Test
@@ -268,7 +272,7 @@ class SlotReadingIT extends EachPostgresVersion {
                 .satisfies(partition -> assertThat(partition.bounds()).contains("2026-01-01"));
 
         database.run("ALTER TABLE outbox_2026 SET UNLOGGED");
-        assertThat(state().cause()).contains("table outbox_2026 is UNLOGGED");
+        assertThat(state().cause()).contains("table public.outbox_2026 is UNLOGGED");
         database.run("ALTER TABLE outbox_2026 SET LOGGED");
 
         database.run("ALTER PUBLICATION outbox SET (publish_via_partition_root = false)");

@@ -1,6 +1,8 @@
 package io.outboxcdc.monitor.core;
 
+import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.model.Pipeline;
 
 import java.util.List;
 import java.util.Map;
@@ -33,28 +35,23 @@ public record ConnectorFacts(
      * The slot that it reads, when that is not {@code expected}. What a config provider fills in is not known here.
      */
     public Optional<String> slotBeside(String expected) {
-        return Optional.of(config.getOrDefault("slot.name", "debezium"))
-                .filter(name -> !name.equals(expected) && !name.contains("${"));
+        return Pipeline.of(config).slot().filter(name -> !name.equals(expected));
     }
 
     /** The database that it reads, as it calls it. */
     public String database() {
-        return config.getOrDefault("database.hostname", "") + ":" + config.getOrDefault("database.port", "5432") + "/"
-                + config.getOrDefault("database.dbname", "");
+        return Pipeline.of(config).database();
     }
 
-    /** The publication of a slot that it reads; empty when it reads another slot, or that is not known here. */
-    public Optional<String> publicationOf(ExpectedSlot slot) {
-        // Other plugins than this one read no publication, and without the setting it is another one.
-        return Optional.of(config.getOrDefault("publication.name", "dbz_publication"))
-                .filter(name -> "pgoutput".equals(config.get("plugin.name"))
-                        && !name.contains("${")
-                        && slotBeside(slot.slot()).isEmpty());
+    /** The pipeline of a slot: this connector's, unless it reads another slot. */
+    public Pipeline pipelineOf(ExpectedSlot slot) {
+        return slotBeside(slot.slot()).isPresent()
+                ? slot.assumedPipeline()
+                : Pipeline.of(config).assuming(slot.slot(), slot.publication());
     }
 
-    /** The setting of its own that keeps the slot's outbox out of Kafka. */
-    public Optional<SettingFinding> leavesOut(ExpectedSlot slot) {
-        return slotBeside(slot.slot()).isPresent() ? Optional.empty() : CaptureRules.ofOutbox(config, slot.table());
+    public Facts.Connector forChecks() {
+        return new Facts.Connector(name, state, version, Pipeline.of(config));
     }
 
     /** Whether the connector and at least one task say that they run. */

@@ -54,9 +54,8 @@ public record Debt(Lsn registered, Optional<Lsn> movedTo) {
     /** A table or a publication that was never seen is more likely a wrong name in the monitor's configuration. */
     private static boolean isUnpublished(Observation sample) {
         return sample.publication()
-                .filter(facts ->
-                        facts.tableExists() && sample.memory().publication().isPresent())
-                .flatMap(PublicationFacts::problem)
+                .filter(facts -> sample.memory().publication().isPresent())
+                .filter(facts -> facts.skips(sample.expected().tableId()))
                 .isPresent();
     }
 }

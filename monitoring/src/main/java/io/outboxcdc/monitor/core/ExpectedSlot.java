@@ -1,5 +1,8 @@
 package io.outboxcdc.monitor.core;
 
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
+
 import java.util.Optional;
 
 /**
@@ -29,5 +32,14 @@ public record ExpectedSlot(
     /** Names the slot among all that are expected. */
     public String key() {
         return database + "/" + slot;
+    }
+
+    public TableId tableId() {
+        return TableId.parse(table);
+    }
+
+    /** The pipeline as far as the monitor's own configuration describes it. */
+    public Pipeline assumedPipeline() {
+        return Pipeline.withoutConnector(slot, publication);
     }
 }

@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.core;
 
+import io.outboxcdc.admin.catalog.ServerSettings;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +37,7 @@ public record ServerFacts(
         Lsn head,
         Lsn flushed,
         Lsn checkpoint,
-        Settings settings,
+        ServerSettings settings,
         Wal wal,
         Map<String, SlotFacts> slots,
         List<Holder> holders,
@@ -55,26 +57,6 @@ public record ServerFacts(
      * @param owesEvents whether events have to be sent again; upkeep removes none until then
      */
     public record Registration(Lsn position, Instant at, boolean owesEvents) {}
-
-    /**
-     * Settings that decide what happens to slots.
-     *
-     * @param maxSlotWalKeepBytes empty when there is no limit
-     * @param walSenderTimeoutMillis 0 when there is none
-     * @param maxWalBytes what the server lets grow until a checkpoint, {@code max_wal_size}
-     * @param idleSlotTimeoutSeconds 0 when there is none; PostgreSQL 18 and newer
-     */
-    public record Settings(
-            String walLevel,
-            OptionalLong maxSlotWalKeepBytes,
-            long maxWalBytes,
-            long walSenderTimeoutMillis,
-            long idleSlotTimeoutSeconds,
-            long walSegmentBytes,
-            int maxSlots,
-            int usedSlots,
-            int maxWalSenders,
-            int usedWalSenders) {}
 
     /**
      * The WAL on disk.

@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.core;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
+
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -57,7 +59,7 @@ public record SlotFacts(
 
     /** Whether the slot can never be read again. */
     public boolean isLost() {
-        return walStatus.equals("lost") || invalidationReason.isPresent() || conflicting;
+        return ReplicationSlot.isLost(walStatus, invalidationReason.isPresent(), conflicting);
     }
 
     /** Bytes of WAL that the slot holds at a position of the server; a lost slot holds none. */

@@ -53,11 +53,6 @@ public final class Words {
         return duration((double) duration.toSeconds());
     }
 
-    /** A name as SQL has it: in quotes where it needs them. */
-    static String identifier(String name) {
-        return name.matches("[a-z_][a-z0-9_]*") ? name : '"' + name.replace("\"", "\"\"") + '"';
-    }
-
     private static String two(long seconds, long large, String largeUnit, long small, String smallUnit) {
         long rest = seconds % large / small;
         return seconds / large + " " + largeUnit + (rest == 0 ? "" : " " + rest + " " + smallUnit);

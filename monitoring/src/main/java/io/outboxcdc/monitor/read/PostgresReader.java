@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.read;
 
+import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.monitor.core.Debt;
 import io.outboxcdc.monitor.core.ExpectedSlot;
 import io.outboxcdc.monitor.core.Lsn;
@@ -37,11 +39,13 @@ public final class PostgresReader implements AutoCloseable {
     private final List<StandbyReader> standbys;
     private final Replies replies = new Replies();
     private final Map<String, OutboxFacts> outboxes = new HashMap<>();
+    private final Publications publications;
     private int samples;
 
     /** Reads this database; connects at the first reading. */
     public PostgresReader(DatabaseTarget target) {
         this.target = target;
+        this.publications = new Publications(target.slots());
         this.connection = new KeptConnection(target.jdbcUrl(), target);
         this.standbys = target.standbyUrls().stream()
                 .map(url -> new StandbyReader(url, target))
@@ -54,7 +58,8 @@ public final class PostgresReader implements AutoCloseable {
             if (samples++ % TABLE_SIZES_EVERY == 0) {
                 readOutboxes(open);
             }
-            return new ServerReading(open, target, replies).read(Map.copyOf(outboxes), new RelayReading(open).read());
+            return new ServerReading(open, target, replies)
+                    .read(publications, Map.copyOf(outboxes), new RelayReading(open).read());
         });
         if (facts.value().filter(ServerFacts::inRecovery).isPresent()) {
             // It may have been the primary, and the name lead to another server by now.
@@ -66,21 +71,17 @@ public final class PostgresReader implements AutoCloseable {
                         known.with(standbys.stream().map(StandbyReader::read).toList()));
     }
 
-    /** A publication, and what it has of a slot's outbox. */
-    public Reading<PublicationFacts> publication(ExpectedSlot slot, String name) {
-        return connection.attempt(open -> new ServerReading(open, target, replies).publication(slot, name));
+    /** The objects of a slot's pipeline. Later samples read the same pipeline. */
+    public Reading<PublicationFacts> publication(ExpectedSlot slot, Pipeline pipeline) {
+        return connection.attempt(open -> publications.read(open, slot, pipeline));
     }
 
     /** The end of the WAL now. */
     public Optional<Lsn> head() {
         return connection
-                .attempt(open -> {
-                    try (Statement statement = open.createStatement();
-                            ResultSet row = statement.executeQuery(ServerSql.HEAD)) {
-                        row.next();
-                        return Lsn.parse(row.getString(1));
-                    }
-                })
+                .attempt(open -> new Queries(open)
+                        .list(ServerSql.HEAD, row -> Lsn.parse(row.getString(1)))
+                        .get(0))
                 .value();
     }
 

@@ -1,5 +1,8 @@
 package io.outboxcdc.monitor.read;
 
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.catalog.ServerSettings;
 import io.outboxcdc.monitor.core.ExpectedSlot;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.OutboxFacts;
@@ -11,36 +14,33 @@ import io.outboxcdc.monitor.core.ServerFacts;
 import io.outboxcdc.monitor.core.ServerFacts.Holder;
 import io.outboxcdc.monitor.core.ServerFacts.OpenWriter;
 import io.outboxcdc.monitor.core.ServerFacts.Registration;
-import io.outboxcdc.monitor.core.ServerFacts.Settings;
 import io.outboxcdc.monitor.core.ServerFacts.StandbySlot;
 import io.outboxcdc.monitor.core.ServerFacts.Wal;
 import io.outboxcdc.monitor.core.SlotFacts;
 
-import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** One sample of one server. */
 final class ServerReading {
 
     private final Connection connection;
+    private final Queries queries;
     private final DatabaseTarget target;
     private final Replies replies;
     private final int version;
 
     ServerReading(Connection connection, DatabaseTarget target, Replies replies) throws SQLException {
         this.connection = connection;
+        this.queries = new Queries(connection);
         this.target = target;
         this.replies = replies;
         this.version = connection.getMetaData().getDatabaseMajorVersion();
@@ -49,19 +49,21 @@ final class ServerReading {
         }
     }
 
-    ServerFacts read(Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay) throws SQLException {
+    ServerFacts read(Publications source, Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay)
+            throws SQLException {
         // First, so that a fault is never taken for one of the registration that has mended it meanwhile.
-        Map<String, Registration> registered = mayReadRegistry() ? registered() : Map.of();
+        Map<String, Registration> registered = registered();
         // The slots before the heads: a slot that is read first can only be behind them.
         List<SlotRows.Row> rows = slots();
         Wal wal = wal();
         List<OpenWriter> writers = writers();
-        Map<String, PublicationFacts> publications = publications();
+        Map<String, PublicationFacts> publications = source.read(connection);
+        ServerSettings settings = new CatalogReader(connection).server();
         try (PreparedStatement query = connection.prepareStatement(ServerSql.SERVER);
                 ResultSet row = query.executeQuery()) {
             row.next();
             Lsn head = Lsn.parse(row.getString("head"));
-            Settings settings = settings(row);
+
             return new ServerFacts(
                     version,
                     row.getString("system_identifier"),
@@ -86,56 +88,25 @@ final class ServerReading {
         }
     }
 
-    private boolean mayReadRegistry() throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.MAY_READ_REGISTRY);
-                ResultSet row = query.executeQuery()) {
-            return row.next() && row.getBoolean(1);
-        }
-    }
-
     private Map<String, Registration> registered() throws SQLException {
         Map<String, Registration> slots = new HashMap<>();
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.REGISTERED);
-                ResultSet row = query.executeQuery()) {
-            while (row.next()) {
-                slots.put(
-                        row.getString(1),
-                        new Registration(
-                                Lsn.parse(row.getString(2)),
-                                row.getObject(3, OffsetDateTime.class).toInstant(),
-                                row.getBoolean(4)));
-            }
+        if (queries.first(ServerSql.MAY_READ_REGISTRY, row -> row.getBoolean(1)).orElse(false)) {
+            queries.list(ServerSql.REGISTERED, row -> Map.entry(row.getString(1), registration(row)))
+                    .forEach(slot -> slots.put(slot.getKey(), slot.getValue()));
         }
         return slots;
     }
 
-    private Optional<Promotion> promotion(int timeline) throws SQLException {
-        if (timeline == 1) {
-            return Optional.empty();
-        }
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.PROMOTION)) {
-            query.setInt(1, timeline);
-            try (ResultSet row = query.executeQuery()) {
-                return row.next()
-                        ? Optional.of(new Promotion(Lsn.parse(row.getString("position")), row.getDouble("seconds_ago")))
-                        : Optional.empty();
-            }
-        }
+    private static Registration registration(ResultSet row) throws SQLException {
+        return new Registration(
+                Lsn.parse(row.getString(2)),
+                row.getObject(3, OffsetDateTime.class).toInstant(),
+                row.getBoolean(4));
     }
 
-    private static Settings settings(ResultSet row) throws SQLException {
-        long keep = row.getLong("max_slot_wal_keep_bytes");
-        return new Settings(
-                row.getString("wal_level"),
-                keep < 0 ? OptionalLong.empty() : OptionalLong.of(keep),
-                row.getLong("max_wal_bytes"),
-                row.getLong("wal_sender_timeout_ms"),
-                row.getLong("idle_slot_timeout_s"),
-                row.getLong("wal_segment_bytes"),
-                row.getInt("max_slots"),
-                row.getInt("used_slots"),
-                row.getInt("max_wal_senders"),
-                row.getInt("used_wal_senders"));
+    private Optional<Promotion> promotion(int timeline) throws SQLException {
+        Queries.RowMapper<Promotion> mapper = row -> new Promotion(Lsn.parse(row.getString(1)), row.getDouble(2));
+        return timeline == 1 ? Optional.empty() : queries.first(ServerSql.PROMOTION, mapper, timeline);
     }
 
     private List<SlotRows.Row> slots() throws SQLException {
@@ -205,63 +176,12 @@ final class ServerReading {
     }
 
     private List<OpenWriter> writers() throws SQLException {
-        List<OpenWriter> writers = new ArrayList<>();
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.WRITERS);
-                ResultSet row = query.executeQuery()) {
-            while (row.next()) {
-                writers.add(new OpenWriter(
+        return queries.list(
+                ServerSql.WRITERS,
+                row -> new OpenWriter(
                         row.getBoolean("prepared"),
                         row.getString("id"),
                         row.getDouble("seconds"),
                         Optional.ofNullable(row.getString("application"))));
-            }
-        }
-        return writers;
-    }
-
-    private Map<String, PublicationFacts> publications() throws SQLException {
-        Map<String, PublicationFacts> found = new HashMap<>();
-        for (ExpectedSlot slot : target.slots()) {
-            found.put(slot.slot(), publication(slot, slot.publication()));
-        }
-        return found;
-    }
-
-    PublicationFacts publication(ExpectedSlot slot, String name) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.publication(version))) {
-            query.setString(1, slot.table());
-            query.setString(2, name);
-            query.setString(3, slot.slot());
-            try (ResultSet row = query.executeQuery()) {
-                row.next();
-                return publication(slot, name, row);
-            }
-        }
-    }
-
-    private static PublicationFacts publication(ExpectedSlot slot, String name, ResultSet row) throws SQLException {
-        long oid = row.getLong("publication");
-        Array unpublished = row.getArray("unpublished");
-        Array tables = row.getArray("tables");
-        return new PublicationFacts(
-                name,
-                slot.table(),
-                oid == 0 ? Optional.empty() : Optional.of(oid),
-                row.getBoolean("table_exists"),
-                row.getBoolean("partitioned"),
-                Optional.ofNullable(row.getString("unlogged")),
-                row.getBoolean("covered"),
-                row.getBoolean("inserts"),
-                row.getBoolean("via_root"),
-                tables == null ? Optional.empty() : Optional.of(names(tables)),
-                row.getBoolean("younger_than_slot"),
-                Optional.ofNullable(row.getString("row_filter")),
-                unpublished == null ? List.of() : List.of((String[]) unpublished.getArray()),
-                Optional.empty());
-    }
-
-    /** Tables of two schemas can have one name. */
-    private static Set<String> names(Array tables) throws SQLException {
-        return Set.copyOf(List.of((String[]) tables.getArray()));
     }
 }

@@ -8,7 +8,7 @@ final class ServerSql {
 
     static final int LEAST_VERSION = 14;
     private static final int DECODER_FILES_SINCE = 15;
-    private static final int COLUMN_LISTS_SINCE = 15;
+
     private static final int CONFLICTING_SINCE = 16;
     private static final int FAILOVER_SINCE = 17;
 
@@ -28,19 +28,7 @@ final class ServerSql {
                 (SELECT checkpoint_lsn::text FROM pg_control_checkpoint()) AS checkpoint,
                 CASE WHEN h.in_recovery THEN (SELECT timeline_id FROM pg_control_checkpoint())
                     ELSE ('x' || left(pg_walfile_name(h.head), 8))::bit(32)::int END AS timeline,
-                current_setting('wal_level') AS wal_level,
-                (SELECT setting::bigint * 1024 * 1024 FROM pg_settings WHERE name = 'max_slot_wal_keep_size')
-                    AS max_slot_wal_keep_bytes,
-                (SELECT setting::bigint * 1024 * 1024 FROM pg_settings WHERE name = 'max_wal_size') AS max_wal_bytes,
-                (SELECT setting::bigint FROM pg_settings WHERE name = 'wal_sender_timeout') AS wal_sender_timeout_ms,
-                (SELECT setting::bigint FROM pg_settings WHERE name = 'idle_replication_slot_timeout')
-                    AS idle_slot_timeout_s,
-                (SELECT setting::bigint FROM pg_settings WHERE name = 'wal_segment_size') AS wal_segment_bytes,
-                coalesce(current_setting('synchronized_standby_slots', true), '') AS standby_slots,
-                current_setting('max_replication_slots')::int AS max_slots,
-                (SELECT count(*) FROM pg_replication_slots) AS used_slots,
-                current_setting('max_wal_senders')::int AS max_wal_senders,
-                (SELECT count(*) FROM pg_stat_replication) AS used_wal_senders
+                coalesce(current_setting('synchronized_standby_slots', true), '') AS standby_slots
             FROM (""" + HEADS + ") h";
 
     static final String MAY_READ_REGISTRY = mayRead("outbox_slot");
@@ -215,51 +203,5 @@ final class ServerSql {
                         WHERE public.outbox_shard_of(aggregate_id, %1$d) = s.shard AND published_at IS NULL
                         ORDER BY seq LIMIT 1000) AS first) AS w
                 """.formatted(shards);
-    }
-
-    /** One publication and the table that it should publish; to_regclass would fail without USAGE of its schema. */
-    static String publication(int version) {
-        boolean lists = version >= COLUMN_LISTS_SINCE;
-        return """
-                SELECT c.oid IS NOT NULL AS table_exists, coalesce(c.relkind = 'p', false) AS partitioned,
-                    CASE WHEN c.relpersistence <> 'p' THEN c.oid::regclass::text
-                        ELSE (SELECT t.oid::regclass::text FROM pg_inherits i JOIN pg_class t ON t.oid = i.inhrelid
-                            WHERE i.inhparent = c.oid AND t.relpersistence <> 'p' LIMIT 1) END AS unlogged,
-                    p.oid AS publication,
-                    coalesce(p.pubinsert, false) AS inserts, coalesce(p.pubviaroot, false) AS via_root,
-                    coalesce(p.puballtables OR r.oid IS NOT NULL %s, false) AS covered,
-                    CASE WHEN p.puballtables %s THEN NULL ELSE ARRAY(SELECT t.relname::text FROM pg_publication_rel m
-                        JOIN pg_class t ON t.oid = m.prrelid WHERE m.prpubid = p.oid) END AS tables,
-                    coalesce(age(p.xmin) BETWEEN 0 AND age(s.catalog_xmin), false) AS younger_than_slot,
-                    %s AS row_filter, %s AS unpublished
-                FROM (SELECT parse_ident(?) AS name) w
-                LEFT JOIN pg_class c ON c.relname = w.name[2]
-                    AND c.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = w.name[1])
-                LEFT JOIN pg_publication p ON p.pubname = ?
-                LEFT JOIN pg_publication_rel r ON r.prpubid = p.oid AND r.prrelid = c.oid
-                LEFT JOIN pg_replication_slots s ON s.slot_name = ? AND s.database = current_database()
-                """.formatted(
-                lists
-                        ? "OR EXISTS (SELECT FROM pg_publication_namespace n"
-                                + " WHERE n.pnpubid = p.oid AND n.pnnspid = c.relnamespace)"
-                        : "",
-                lists ? "OR EXISTS (SELECT FROM pg_publication_namespace n WHERE n.pnpubid = p.oid)" : "",
-                // Several slots can share an outbox, each with a filter; a whole schema is published without one. The
-                // condition's text would wait for whoever has locked the table.
-                lists
-                        ? "CASE WHEN NOT EXISTS (SELECT FROM pg_publication_rel o WHERE o.prrelid = c.oid"
-                                + " AND o.prpubid <> p.oid AND o.prqual IS NOT NULL)"
-                                + " AND NOT EXISTS (SELECT FROM pg_publication_namespace n"
-                                + " WHERE n.pnpubid = p.oid AND n.pnnspid = c.relnamespace)"
-                                + " THEN CASE WHEN r.prqual IS NOT NULL AND EXISTS (SELECT FROM pg_locks l WHERE l.relation = c.oid"
-                                + " AND l.mode = 'AccessExclusiveLock') THEN '(what it is, is not told while the table is locked)'"
-                                + " ELSE pg_get_expr(r.prqual, r.prrelid) END END"
-                        : "NULL::text",
-                lists
-                        ? "(SELECT array_agg(a.attname::text ORDER BY a.attnum) FROM pg_attribute a"
-                                + " WHERE a.attrelid = c.oid AND r.prattrs IS NOT NULL AND a.attnum <> ALL (r.prattrs)"
-                                + " AND a.attname IN ('id', 'aggregate_type', 'aggregatetype', 'aggregate_id',"
-                                + " 'aggregateid', 'payload', 'event_type', 'type', 'headers'))"
-                        : "NULL::text[]");
     }
 }

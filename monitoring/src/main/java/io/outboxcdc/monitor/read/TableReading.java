@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.read;
 
+import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.monitor.core.OutboxFacts;
 import io.outboxcdc.monitor.core.OutboxFacts.Partition;
 
@@ -46,25 +47,16 @@ final class TableReading {
     }
 
     private OptionalDouble ahead(String table) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.PARTITIONS_AHEAD)) {
-            query.setString(1, table);
-            try (ResultSet row = query.executeQuery()) {
-                return row.next() ? OptionalDouble.of(row.getDouble("ahead")) : OptionalDouble.empty();
-            }
-        }
+        return new Queries(connection)
+                .first(ServerSql.PARTITIONS_AHEAD, row -> OptionalDouble.of(row.getDouble(1)), table)
+                .orElse(OptionalDouble.empty());
     }
 
     private double makeAhead() throws SQLException {
-        try (PreparedStatement question = connection.prepareStatement(ServerSql.MAY_READ_UPKEEP);
-                ResultSet answer = question.executeQuery()) {
-            answer.next();
-            if (!answer.getBoolean(1)) {
-                return MAKE_AHEAD_SECONDS;
-            }
-        }
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.MAKE_AHEAD);
-                ResultSet row = query.executeQuery()) {
-            return row.next() ? row.getDouble(1) : MAKE_AHEAD_SECONDS;
-        }
+        Queries queries = new Queries(connection);
+        return queries.first(ServerSql.MAY_READ_UPKEEP, row -> row.getBoolean(1))
+                        .orElse(false)
+                ? queries.first(ServerSql.MAKE_AHEAD, row -> row.getDouble(1)).orElse(MAKE_AHEAD_SECONDS)
+                : MAKE_AHEAD_SECONDS;
     }
 }

@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.sample;
 
+import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.ExpectedSlot;
 import io.outboxcdc.monitor.core.ExpectedSlot.ConnectorRef;
@@ -139,15 +141,11 @@ public final class Sampler {
                 continue;
             }
             // One that cannot be read now is not known, which is no fault of it.
-            Optional<PublicationFacts> expected = Optional.ofNullable(publications.remove(slot.slot()));
-            connector
-                    .get()
-                    .publicationOf(slot)
-                    .filter(name -> !name.equals(slot.publication()))
-                    .map(name -> sources.readPublication(slot, name))
-                    .orElse(expected)
-                    .ifPresent(found -> publications.put(
-                            slot.slot(), found.with(connector.get().leavesOut(slot))));
+            Pipeline pipeline = connector.get().pipelineOf(slot);
+            Optional.ofNullable(publications.remove(slot.slot()))
+                    .filter(found -> found.pipeline().equals(pipeline))
+                    .or(() -> sources.readPublication(slot, pipeline))
+                    .ifPresent(found -> publications.put(slot.slot(), found));
         }
         return publications;
     }
@@ -230,12 +228,20 @@ public final class Sampler {
         return all;
     }
 
-    private static List<String> preflight(ServerFacts server, List<Observation> samples) {
-        List<String> findings = new ArrayList<>(Preflight.of(
-                server,
-                samples.stream()
-                        .flatMap(sample -> sample.connectorFacts().stream())
-                        .toList()));
+    private Facts surroundings(ConnectorRef connector) {
+        List<Facts.Connector> all = connectors.getOrDefault(connector.cluster(), Map.of()).values().stream()
+                .map(ConnectorFacts::forChecks)
+                .toList();
+        return new Facts(connector.name(), all, Optional.empty(), Optional.empty());
+    }
+
+    private List<String> preflight(ServerFacts server, List<Observation> samples) {
+        Map<String, Facts> facts = new HashMap<>();
+        for (Observation sample : samples) {
+            ExpectedSlot slot = sample.expected();
+            slot.connector().ifPresent(connector -> facts.put(slot.slot(), surroundings(connector)));
+        }
+        List<String> findings = new ArrayList<>(Preflight.of(server, facts));
         samples.forEach(sample -> Preflight.ofWatch(sample).ifPresent(findings::add));
         return findings;
     }

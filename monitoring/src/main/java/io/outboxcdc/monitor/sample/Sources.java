@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.sample;
 
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.Debt;
 import io.outboxcdc.monitor.core.ExpectedSlot;
@@ -80,9 +81,9 @@ public final class Sources implements AutoCloseable {
         return sideBySide(databases, PostgresReader::head);
     }
 
-    Optional<PublicationFacts> readPublication(ExpectedSlot slot, String name) {
+    Optional<PublicationFacts> readPublication(ExpectedSlot slot, Pipeline pipeline) {
         return Objects.requireNonNull(databases.get(slot.database()), slot.database())
-                .publication(slot, name)
+                .publication(slot, pipeline)
                 .value();
     }
 

@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.core;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.admin.check.Facts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -33,12 +34,12 @@ class PreflightTest {
     @ParameterizedTest
     @CsvSource({
         "errors.tolerance, all, rows that fail are dropped",
-        "slot.drop.on.stop, true, what is written while it is stopped is lost",
+        "slot.drop.on.stop, true, [slot.drop.on.stop]",
         "heartbeat.action.query, , no heartbeat.action.query",
-        "database.initial.statements, , after a restart a quiet outbox holds",
-        "database.initial.statements, SET lock_timeout = 1, after a restart a quiet outbox holds",
+        "database.initial.statements, , [database.initial.statements]",
+        "database.initial.statements, SET lock_timeout = 1, [database.initial.statements]",
         "publication.autocreate.mode, , publication.autocreate.mode=all_tables",
-        "publication.autocreate.mode, filtered, a publication that is lost is made anew",
+        "publication.autocreate.mode, filtered, [publication.autocreate.mode]",
         "heartbeat.action.query, UPDATE outbox_heartbeat SET at = now(), writes to no table of the slot's publication"
     })
     void aConnectorThatIsLessSafeIsToldWhy(String setting, String value, String finding) throws IOException {
@@ -49,7 +50,7 @@ class PreflightTest {
             config.put(setting, value);
         }
 
-        assertThat(findings(config)).singleElement().asString().contains("connector outbox ", finding);
+        assertThat(findings(config)).singleElement().asString().contains("connector outbox: ", finding);
     }
 
     /** What would break: the connector was renamed, and nobody sees any more when its offset does not fit. */
@@ -94,7 +95,7 @@ class PreflightTest {
     @ParameterizedTest
     @MethodSource("servers")
     void aServerThatIsLessSafeIsToldWhyAndWhatIsSafe(SampleBuilder server, String finding) {
-        assertThat(Preflight.of(server.server(), List.of()))
+        assertThat(Preflight.of(server.server(), Map.of()))
                 .singleElement()
                 .asString()
                 .contains(finding);
@@ -116,7 +117,7 @@ class PreflightTest {
     @Test
     void aServerWithTheAdvisedLimitHasNothingToMend() {
         assertThat(Preflight.of(
-                        healthy().slotLimit(88 * MB).disk(100 * MB, 100 * MB).server(), List.of()))
+                        healthy().slotLimit(88 * MB).disk(100 * MB, 100 * MB).server(), Map.of()))
                 .isEmpty();
     }
 
@@ -127,7 +128,13 @@ class PreflightTest {
     private static List<String> findings(SampleBuilder server, String version, Map<String, String> config) {
         ConnectorFacts connector =
                 new ConnectorFacts("outbox", version, "RUNNING", List.of(), config, Reading.known(Optional.empty()));
-        return Preflight.of(server.server(), List.of(connector)).stream()
+        return Preflight.of(
+                        server.config(config).server(),
+                        Map.of(
+                                "outbox",
+                                new Facts(
+                                        "outbox", List.of(connector.forChecks()), Optional.empty(), Optional.empty())))
+                .stream()
                 .filter(each -> each.startsWith("connector "))
                 .toList();
     }

@@ -1,10 +1,14 @@
 package io.outboxcdc.monitor.core;
 
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.catalog.ServerSettings;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.monitor.core.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.monitor.core.ServerFacts.Holder;
 import io.outboxcdc.monitor.core.ServerFacts.OpenWriter;
-import io.outboxcdc.monitor.core.ServerFacts.Settings;
 import io.outboxcdc.monitor.core.ServerFacts.StandbySlot;
 import io.outboxcdc.monitor.core.ServerFacts.Wal;
 import io.outboxcdc.monitor.core.SlotFacts.Decoding;
@@ -78,6 +82,7 @@ public final class SampleBuilder {
     private long maxWalBytes = 32 * MB;
     private Optional<Set<String>> published = Optional.of(Set.of("outbox"));
     private boolean publicationYounger;
+    private boolean configured;
     private long archiverHolds;
     private long standbyHolds;
     private boolean offsetUnreadable;
@@ -351,6 +356,7 @@ public final class SampleBuilder {
     /** The connector's settings. */
     public SampleBuilder config(Map<String, String> settings) {
         config = settings;
+        configured = true;
         return this;
     }
 
@@ -490,30 +496,14 @@ public final class SampleBuilder {
                 new Lsn(head),
                 new Lsn(head),
                 new Lsn(head - checkpointBehind),
-                new Settings("logical", slotLimit, maxWalBytes, timeoutMillis, 0, 16 * MB, 10, 1, 10, 1),
+                settings(),
                 new Wal(walBytes, 0, false, diskFree, OptionalLong.empty()),
                 slotThere ? Map.of("outbox", slot()) : Map.of(),
                 holders(),
                 writers,
                 standbys,
                 List.of(),
-                Map.of(
-                        "outbox",
-                        new PublicationFacts(
-                                publication,
-                                "public.outbox",
-                                publicationOid,
-                                true,
-                                partitioned,
-                                unlogged,
-                                covered,
-                                true,
-                                viaRoot,
-                                published,
-                                publicationYounger,
-                                rowFilter,
-                                List.of(),
-                                CaptureRules.ofOutbox(config, "public.outbox"))),
+                Map.of("outbox", publicationFacts()),
                 outboxes,
                 registered.map(registration -> Map.of("outbox", registration)).orElse(Map.of()),
                 Optional.empty());
@@ -595,5 +585,40 @@ public final class SampleBuilder {
                 beingDecoded,
                 lag,
                 memory);
+    }
+
+    private ServerSettings settings() {
+        return new ServerSettings("logical", slotLimit, maxWalBytes, timeoutMillis, 0, 16 * MB, 10, 1, 10, 1);
+    }
+
+    PublicationFacts publicationFacts() {
+        Pipeline assumed = Pipeline.withoutConnector("outbox", publication);
+        Map<String, String> all = new HashMap<>(assumed.settings().raw());
+        all.putAll(Map.of(
+                "transforms",
+                "outbox",
+                "transforms.outbox.type",
+                "OutboxRouter",
+                "table.include.list",
+                "public.outbox"));
+        all.putAll(config);
+        List<CatalogTable.Relation> relations = new ArrayList<>();
+        relations.add(new CatalogTable.Relation(TableId.parse("outbox"), partitioned, true, covered));
+        unlogged.ifPresent(
+                name -> relations.add(new CatalogTable.Relation(TableId.parse(name), false, false, covered)));
+        List<CatalogTable.Column> columns = Stream.of(
+                        "id", "aggregate_type", "aggregate_id", "event_type", "payload", "headers")
+                .map(name -> new CatalogTable.Column(name, "text", 'S', false, false, false, true))
+                .toList();
+        Catalog catalog = new Catalog(
+                "shop",
+                settings(),
+                List.of(new CatalogTable(relations, columns, rowFilter, false)),
+                List.of(),
+                publicationOid.map(
+                        oid -> new Catalog.Publication(oid, List.of("insert"), viaRoot, published, publicationYounger)),
+                Optional.empty(),
+                Optional.empty());
+        return new PublicationFacts(configured ? Pipeline.of(all) : assumed, catalog);
     }
 }

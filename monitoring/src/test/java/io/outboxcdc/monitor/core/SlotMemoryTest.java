@@ -3,7 +3,6 @@ package io.outboxcdc.monitor.core;
 import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 import static io.outboxcdc.monitor.core.SampleBuilder.MB;
@@ -88,21 +87,7 @@ class SlotMemoryTest {
     @Test
     void anotherPublicationOfTheSameNameIsRememberedUntilTheSlotIsPastIt() {
         SlotMemory first = remember(SlotMemory.begin(NOW), NOW, healthy().unconfirmed(MB), Optional.empty());
-        PublicationFacts other = new PublicationFacts(
-                "outbox",
-                "public.outbox",
-                Optional.of(8L),
-                true,
-                false,
-                Optional.empty(),
-                true,
-                true,
-                true,
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                List.of(),
-                Optional.empty());
+        PublicationFacts other = healthy().publicationOid(8).publicationFacts();
         ServerFacts server = healthy().unconfirmed(MB).server();
 
         SlotMemory anew = first.after(

@@ -59,7 +59,7 @@ class StateDecisionTest {
                         healthy().rowFilter("(id > 5)")),
                 Arguments.of(
                         SlotState.PUBLICATION_BROKEN,
-                        "connector main/outbox reads publication orders, not outbox: publication orders does not contain",
+                        "connector main/outbox reads publication orders, not outbox: [PUBLICATION_WITHOUT_TABLE]",
                         healthy().publication("orders").publicationWithoutTable()),
                 Arguments.of(
                         SlotState.PUBLICATION_BROKEN,
@@ -67,11 +67,11 @@ class StateDecisionTest {
                         healthy().config(Map.of("table.include.list", "public.outbox_v2"))),
                 Arguments.of(
                         SlotState.PUBLICATION_BROKEN,
-                        "the router leaves table public.outbox alone",
+                        "[transforms.outbox.table.include.list]",
                         healthy().config(Map.of("transforms.outbox.table.include.list", "public.outbox_v2"))),
                 Arguments.of(
                         SlotState.PUBLICATION_BROKEN,
-                        "the connector lets no such message through",
+                        "[message.prefix.include.list]",
                         healthy()
                                 .config(Map.of(
                                         "transforms.outbox.message.prefix",
@@ -80,7 +80,7 @@ class StateDecisionTest {
                                         "orders"))),
                 Arguments.of(
                         SlotState.PUBLICATION_BROKEN,
-                        "table outbox_20260301 is UNLOGGED",
+                        "table public.outbox_20260301 is UNLOGGED",
                         healthy().unlogged("outbox_20260301")),
                 Arguments.of(
                         SlotState.MISSING,
@@ -246,9 +246,9 @@ class StateDecisionTest {
         assertThat(unread.state()).isEqualTo(SlotState.PUBLICATION_BROKEN);
         assertThat(unread.cause())
                 .isEqualTo(
-                        "publication outbox does not exist; and nobody reads the slot: connector main/outbox is STOPPED");
+                        "[PUBLICATION_MISSING] publication outbox does not exist; and nobody reads the slot: connector main/outbox is STOPPED");
         assertThat(unread.next())
-                .containsSubsequence("Stop the connector", "Apply 30_publication.sql.", "start the connector")
+                .containsSubsequence("Stop the connector", "30_publication.sql", "start the connector")
                 .contains("After that: Get the connector running");
         assertThat(ending.cause()).contains("the next checkpoint may drop it", "connector main/outbox is STOPPED");
         assertThat(ending.next()).startsWith("Raise max_slot_wal_keep_size now").endsWith("Then get the reader going.");
@@ -287,12 +287,12 @@ class StateDecisionTest {
     }
 
     @Test
-    void aRowFilterIsToBeTakenOffBeforeTheScriptIsApplied() {
+    void aRowFilterIsToBeRemovedWhileTheConnectorIsStopped() {
         assertThat(DECISION.of(healthy().rowFilter("(id > 5)").build()).next())
                 .containsSubsequence(
                         "Stop the connector",
-                        "DROP TABLE public.outbox; ALTER PUBLICATION outbox ADD TABLE public.outbox.",
-                        "Apply 30_publication.sql");
+                        "DROP TABLE public.outbox; ALTER PUBLICATION outbox ADD TABLE public.outbox;",
+                        "start the connector");
     }
 
     static Stream<Arguments> lookAlikes() {

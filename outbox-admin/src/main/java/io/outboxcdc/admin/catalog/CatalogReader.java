@@ -70,6 +70,16 @@ public final class CatalogReader {
                 .findFirst();
     }
 
+    /** The columns of any relation, including a view or a single partition. */
+    public List<Column> columns(long oid) throws SQLException {
+        return queries.list(with + CatalogSql.COLUMNS, CatalogReader::column, "", new long[] {oid});
+    }
+
+    /** Whether the table exists and the polling relay publishes it. */
+    public boolean isOfRelay(TableId id) throws SQLException {
+        return table(id, "").filter(CatalogTable::ofRelay).isPresent();
+    }
+
     private List<CatalogTable> tables(TableSelection selection) throws SQLException {
         String publication = selection.pipeline().publication().orElse("");
         boolean all = !selection.pipeline().namesAllTables();

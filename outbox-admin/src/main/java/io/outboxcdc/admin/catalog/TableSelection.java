@@ -46,7 +46,7 @@ record TableSelection(Pipeline pipeline, List<TableId> expected) {
         }
         // A pattern such as outbox.* also matches helper tables and detached partitions, which are rightly unpublished.
         return table.published()
-                ? hasPayload || pipeline.hasResolvedFilters()
+                ? hasPayload || (pipeline.hasResolvedFilters() && table.root().logged())
                 : hasPayload && candidates.stream().noneMatch(parent -> isDetachedFrom(parent, table));
     }
 

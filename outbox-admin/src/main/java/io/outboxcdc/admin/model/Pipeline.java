@@ -118,6 +118,20 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
                         .anyMatch(topics -> topics.matcher(topic).matches());
     }
 
+    /** The event topics that the routers' allow lists spell out. */
+    public List<String> allowedTopics() {
+        return routers.stream().flatMap(Router::allowedTopics).distinct().toList();
+    }
+
+    /** Whether the connector drops an operation: c, u, d or t. */
+    public boolean skips(String operation) {
+        return settings.list("skipped.operations").stream().anyMatch(operation::equalsIgnoreCase);
+    }
+
+    public boolean differsFrom(Pipeline other, String setting) {
+        return !settings.text(setting).equals(other.settings.text(setting));
+    }
+
     public boolean requiresExactlyOnce() {
         return settings.keyword("exactly.once.support", "requested").equals("required");
     }

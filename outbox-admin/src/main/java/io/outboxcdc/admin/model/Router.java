@@ -3,6 +3,7 @@ package io.outboxcdc.admin.model;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,6 +16,12 @@ import java.util.stream.Stream;
  * @param options its options, without the {@code transforms.<alias>.} prefix
  */
 public record Router(String alias, boolean stock, ConnectorSettings options) {
+
+    /** The column mapping of the shipped configuration, for when the real one is unknown. */
+    public static final Router SHIPPED = new Router(
+            "outbox",
+            false,
+            new ConnectorSettings(Map.of("event.type.header", "eventType", "table.field.event.headers", "headers")));
 
     public static final String PLACEMENTS = "table.fields.additional.placement";
     private static final String REPLACEMENT = "route.topic.replacement";
@@ -67,6 +74,22 @@ public record Router(String alias, boolean stock, ConnectorSettings options) {
                 .toList();
     }
 
+    public List<Placement> requiredPlacements() {
+        return options.keyword("table.field.additional.missing", "error").equals("error") ? placements() : List.of();
+    }
+
+    /** The candidate names of each required column. */
+    public List<List<String>> requiredColumns() {
+        return Stream.concat(
+                        Stream.of(ColumnRole.values()).filter(this::requires).map(this::candidates),
+                        requiredPlacements().stream().map(placement -> List.of(placement.column())))
+                .toList();
+    }
+
+    public boolean dropsSnapshot() {
+        return !stock && options.keyword("snapshot.events", "route").equals("drop");
+    }
+
     public boolean places(String target) {
         return placements().stream().anyMatch(placement -> placement.target().equals(target));
     }
@@ -117,12 +140,16 @@ public record Router(String alias, boolean stock, ConnectorSettings options) {
             return Optional.empty();
         }
         if (!allowedTypes().isEmpty()) {
-            return Optional.of(joined(allowedTypes().stream().flatMap(type -> topicOf(type).stream()), "|"));
+            return Optional.of(joined(allowedTopics(), "|"));
         }
         List<String> literals = List.of(GROUP_REFERENCE.split(replacement().replace("\\", ""), -1));
         return literals.stream().allMatch(String::isEmpty)
                 ? Optional.empty()
                 : Optional.of(joined(literals.stream(), ".*"));
+    }
+
+    Stream<String> allowedTopics() {
+        return allowedTypes().stream().flatMap(type -> topicOf(type).stream());
     }
 
     private static Pattern joined(Stream<String> literals, String separator) {

@@ -1,5 +1,12 @@
 package io.outboxcdc.stack.sql;
 
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Router;
+import io.outboxcdc.admin.model.TableId;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
 /**
  * The objects that a connector is about to use, so that they can be checked.
  *
@@ -51,7 +58,19 @@ public record OutboxTarget(
         return new OutboxTarget(schema, table, publication, slot, role, createdAtPublished, true);
     }
 
-    String qualifiedTable() {
-        return schema + "." + table;
+    TableId tableId() {
+        return new TableId(schema, table);
+    }
+
+    Pipeline pipeline() {
+        Map<String, String> config = new HashMap<>(
+                Pipeline.withoutConnector(slot, publication).settings().raw());
+        Router.SHIPPED.options().raw().forEach((option, value) -> config.put("transforms.outbox." + option, value));
+        config.put("transforms", "outbox");
+        config.put("transforms.outbox.type", "OutboxRouter");
+        config.put("transforms.outbox.table.field.event.timestamp", createdAtPublished ? "created_at" : "");
+        config.put("table.include.list", Pattern.quote(tableId().toString()));
+        config.put("database.user", role);
+        return Pipeline.of(config);
     }
 }

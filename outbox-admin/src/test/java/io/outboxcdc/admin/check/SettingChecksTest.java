@@ -1,7 +1,6 @@
-package io.outboxcdc.monitor.core;
+package io.outboxcdc.admin.check;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.admin.model.Pipeline;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -10,14 +9,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class SettingRulesTest {
+class SettingChecksTest {
 
     private static final Path SHIPPED = Path.of("..", "connector-configs");
 
@@ -30,36 +29,42 @@ class SettingRulesTest {
     @ParameterizedTest
     @MethodSource("shippedFiles")
     void aShippedFileHasNothingToMend(Path file) throws IOException {
-        assertThat(SettingRules.findings(settings(file))).isEmpty();
+        assertThat(findings(Shipped.read(file))).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({
         "errors.tolerance, all, rows that fail are dropped",
-        "slot.drop.on.stop, true, what is written while it is stopped is lost",
+        "slot.drop.on.stop, true, are lost",
+        "slot.drop.on.stop, True, are lost",
+        "slot.drop.on.stop, 'true ', are lost",
+        "errors.tolerance, 'all ', are dropped",
+        "errors.tolerance, ALL, are dropped",
+        "lsn.flush.mode, ' Connector_And_Driver', the slot can pass",
+        "key.converter, 'JsonConverter ', quotes around",
         "lsn.flush.mode, connector_and_driver, the slot can pass what Kafka has",
-        "offset.mismatch.strategy, trust_slot, events are skipped in silence",
+        "offset.mismatch.strategy, trust_slot, skipped",
         "event.processing.failure.handling.mode, warn, is skipped",
         "skipped.operations, 'c,u,d,t', every new row of the outbox is dropped",
         "table.include.list, public.outbox_v2, table public.outbox is left out",
-        "transforms, '', no router makes events",
+        "transforms, '', no known outbox router",
         "schema.include.list, sales, table public.outbox is left out",
         "snapshot.mode, initial, rows that the slot held before are lost",
-        "value.converter, org.apache.kafka.connect.json.JsonConverter, quotes around it",
+        "value.converter, org.apache.kafka.connect.json.JsonConverter, quotes around",
         "value.converter, org.apache.kafka.connect.converters.ByteArrayConverter, the first heartbeat stops the task",
         "header.converter, org.apache.kafka.connect.json.JsonConverter, quotes around each header",
-        "database.password, hunter2, shows it to everybody",
-        "producer.override.sasl.jaas.config, 'a.B required username=\"u\" password=\"hunter2\";', shows it to everybody",
-        "value.converter.schema.registry.url, http://user:hunter2@registry, shows it to everybody"
+        "database.password, hunter2, exposes it",
+        "producer.override.sasl.jaas.config, 'a.B required username=\"u\" password=\"hunter2\";', exposes it",
+        "value.converter.schema.registry.url, http://user:hunter2@registry, exposes it"
     })
     void whatLosesEventsOrShowsASecretIsHarmful(String setting, String value, String why) throws IOException {
-        Map<String, String> settings = settings(SHIPPED.resolve("outbox-connector.json"));
+        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
         settings.put(setting, value);
 
-        assertThat(SettingRules.findings(settings)).singleElement().satisfies(finding -> {
-            assertThat(finding.harmful()).isTrue();
-            assertThat(finding.setting()).isEqualTo(setting);
-            assertThat(finding.why()).contains(why);
+        assertThat(findings(settings)).singleElement().satisfies(finding -> {
+            assertThat(finding.blocksDeployment()).isTrue();
+            assertThat(finding.code()).isEqualTo(setting);
+            assertThat(finding.problem()).contains(why);
             assertThat(finding.toString()).doesNotContain("hunter2");
         });
     }
@@ -80,17 +85,17 @@ class SettingRulesTest {
         "skipped.operations, 'u, C', true"
     })
     void anOutboxIsLeftOutAsDebeziumReadsItsLists(String setting, String value, boolean leftOut) {
-        assertThat(CaptureRules.ofOutbox(Map.of(setting, value), "public.\"outbox\"")
-                        .isPresent())
-                .isEqualTo(leftOut);
+        assertThat(Checks.run(Shipped.with("table.include.list=", setting + "=" + value), Facts.none("outbox")))
+                .extracting(Finding::code)
+                .isEqualTo(leftOut ? List.of(setting) : List.of());
     }
 
     @Test
     void whileARouterReadsTwoOutboxesTheConnectorMayReadOne() throws IOException {
-        Map<String, String> settings = settings(SHIPPED.resolve("outbox-connector.json"));
+        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
         settings.put("transforms.outbox.table.include.list", "public.outbox,public.outbox_v2");
 
-        assertThat(SettingRules.findings(settings)).isEmpty();
+        assertThat(findings(settings)).isEmpty();
     }
 
     @ParameterizedTest
@@ -103,48 +108,48 @@ class SettingRulesTest {
         "value.converter"
     })
     void aMissingSettingWhoseDefaultIsLessSafeIsAnAdvice(String setting) throws IOException {
-        Map<String, String> settings = settings(SHIPPED.resolve("outbox-connector.json"));
+        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
         settings.remove(setting);
 
-        assertThat(SettingRules.findings(settings)).singleElement().satisfies(finding -> {
-            assertThat(finding.setting()).isEqualTo(setting);
-            assertThat(finding.harmful()).isFalse();
+        assertThat(findings(settings)).singleElement().satisfies(finding -> {
+            assertThat(finding.code()).isEqualTo(setting);
+            assertThat(finding.blocksDeployment()).isFalse();
         });
     }
 
     @ParameterizedTest
     @CsvSource({"io.debezium.connector.postgresql.PostgresConnector", "PostgresConnector"})
     void debeziumsOwnClassIsAnAdvice(String name) throws IOException {
-        Map<String, String> settings = settings(SHIPPED.resolve("outbox-connector.json"));
+        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
         settings.put("connector.class", name);
 
-        assertThat(SettingRules.findings(settings)).singleElement().satisfies(finding -> {
-            assertThat(finding.setting()).isEqualTo("connector.class");
-            assertThat(finding.harmful()).isFalse();
+        assertThat(findings(settings)).singleElement().satisfies(finding -> {
+            assertThat(finding.code()).isEqualTo("connector.class");
+            assertThat(finding.blocksDeployment()).isFalse();
         });
     }
 
     @Test
     void whereAColumnNamesThePartitionTheRouterHasToKnowHowManyThereAre() throws IOException {
-        Map<String, String> settings = settings(SHIPPED.resolve("outbox-connector.json"));
+        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
         settings.put("transforms.outbox.table.fields.additional.placement", "region:header,shard : Partition");
 
-        assertThat(SettingRules.findings(settings)).singleElement().satisfies(finding -> {
-            assertThat(finding.setting()).isEqualTo("topic.partitions");
-            assertThat(finding.harmful()).isFalse();
+        assertThat(findings(settings)).singleElement().satisfies(finding -> {
+            assertThat(finding.code()).isEqualTo("topic.partitions");
+            assertThat(finding.blocksDeployment()).isFalse();
         });
 
         settings.put("transforms.outbox.topic.partitions", "6");
-        assertThat(SettingRules.findings(settings)).isEmpty();
+        assertThat(findings(settings)).isEmpty();
     }
 
     @Test
     void anExpandedPayloadIsForAConverterThatWritesStructures() throws IOException {
-        Map<String, String> settings = settings(SHIPPED.resolve("outbox-connector.json"));
+        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
         settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
         settings.put("transforms.outbox.table.expand.json.payload", "true");
 
-        assertThat(SettingRules.findings(settings)).isEmpty();
+        assertThat(findings(settings)).isEmpty();
     }
 
     @ParameterizedTest
@@ -156,19 +161,20 @@ class SettingRulesTest {
         "io.outboxcdc.router.OutboxConverter, bytea, false"
     })
     void aConverterHasToTakeThePayloadsType(String converter, String type, boolean harmful) {
-        assertThat(ConverterRules.ofPayload(Map.of("value.converter", converter), type)
-                        .isPresent())
-                .isEqualTo(harmful);
+        Findings out = new Findings(new ArrayList<>(), "table public.outbox");
+        ConverterChecks.column(Shipped.with("value.converter=" + converter), "value", type, out);
+
+        assertThat(out.all()).hasSize(harmful ? 1 : 0);
     }
 
     @Test
     void messagesThatTheConnectorHoldsBackAreLostToTheRouter() throws IOException {
-        Map<String, String> settings = settings(SHIPPED.resolve("outbox-connector-table-free.json"));
+        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector-table-free.json"));
         settings.put("message.prefix.include.list", "orders");
 
-        assertThat(SettingRules.findings(settings))
+        assertThat(findings(settings))
                 .singleElement()
-                .satisfies(finding -> assertThat(finding.harmful()).isTrue());
+                .satisfies(finding -> assertThat(finding.blocksDeployment()).isTrue());
     }
 
     @ParameterizedTest
@@ -184,7 +190,17 @@ class SettingRulesTest {
         assertThat(SecretRules.shown(setting, value)).isEqualTo(shown);
     }
 
-    private static Map<String, String> settings(Path file) throws IOException {
-        return new TreeMap<>(new ObjectMapper().readValue(file.toFile(), new TypeReference<Map<String, String>>() {}));
+    @Test
+    void safeValuesMayHaveAnyCaseAndSurroundingSpace() {
+        Pipeline pipeline = Shipped.with(
+                "snapshot.mode=NO_DATA ",
+                "event.processing.failure.handling.mode= Fail",
+                "publication.autocreate.mode=Disabled");
+
+        assertThat(findings(pipeline.settings().raw())).isEmpty();
+    }
+
+    private static List<Finding> findings(Map<String, String> settings) {
+        return Checks.run(Pipeline.of(settings), Facts.none("outbox"));
     }
 }

@@ -1,0 +1,35 @@
+package io.outboxcdc.monitor.read;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.monitor.core.ExpectedSlot;
+import io.outboxcdc.monitor.core.PublicationFacts;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads each slot's catalog objects. Remembers the connectors' pipelines, because a sample reads Connect after the database. */
+final class Publications {
+
+    private final Map<ExpectedSlot, Pipeline> pipelines = new HashMap<>();
+
+    Publications(List<ExpectedSlot> slots) {
+        slots.forEach(slot -> pipelines.put(slot, slot.assumedPipeline()));
+    }
+
+    Map<String, PublicationFacts> read(Connection connection) throws SQLException {
+        Map<String, PublicationFacts> found = new HashMap<>();
+        for (Map.Entry<ExpectedSlot, Pipeline> slot : Map.copyOf(pipelines).entrySet()) {
+            found.put(slot.getKey().slot(), read(connection, slot.getKey(), slot.getValue()));
+        }
+        return found;
+    }
+
+    PublicationFacts read(Connection connection, ExpectedSlot slot, Pipeline pipeline) throws SQLException {
+        pipelines.put(slot, pipeline);
+        return new PublicationFacts(pipeline, new CatalogReader(connection).read(pipeline, slot.tableId()));
+    }
+}

@@ -1,0 +1,53 @@
+package io.outboxcdc.admin.check;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.catalog.ServerSettings;
+import io.outboxcdc.admin.model.Pipeline;
+
+import java.util.ArrayList;
+import java.util.List;
+/** The list of checks that {@code outboxctl} and the monitor share. */
+public final class Checks {
+
+    private Checks() {}
+
+    /** Runs every check for which the facts are known. */
+    public static List<Finding> run(Pipeline pipeline, Facts facts) {
+        Findings out = new Findings(new ArrayList<>(), "connector " + facts.name());
+        if (pipeline.configured()) {
+            new SettingChecks(pipeline, out).run();
+            CaptureChecks.run(pipeline, facts, out);
+            SecretRules.run(pipeline, facts, out);
+            ConverterChecks.run(pipeline, facts, out);
+            ConnectorChecks.run(pipeline, facts, out);
+            KafkaChecks.run(pipeline, facts, out);
+        }
+        facts.database().ifPresent(catalog -> database(pipeline, facts, catalog, out));
+        return out.all().stream().distinct().toList();
+    }
+
+    /** The checks that apply to a server even without a pipeline. */
+    public static List<Finding> run(ServerSettings server) {
+        Findings out = new Findings(new ArrayList<>(), "server");
+        ServerChecks.run(server, out);
+        return out.all();
+    }
+
+    private static void database(Pipeline pipeline, Facts facts, Catalog catalog, Findings out) {
+        List<CatalogTable> ofRelay =
+                catalog.tables().stream().filter(CatalogTable::ofRelay).toList();
+        for (CatalogTable table : ofRelay) {
+            String problem = "the polling relay publishes table " + table.id() + " and deletes its rows";
+            out.on("table " + table.id())
+                    .error("TABLE_OF_RELAY", problem, "Follow docs/how-to/hand-over-between-polling-and-cdc.md.");
+        }
+        // The relay needs no slot or publication, and advice to create them would only retain WAL.
+        if (ofRelay.isEmpty() || !ofRelay.equals(catalog.tables())) {
+            ServerChecks.run(catalog, out.on("server"));
+            TableChecks.run(pipeline, catalog, out);
+            pipeline.publication().ifPresent(name -> new PublicationChecks(pipeline, facts, name).run(catalog, out));
+            SlotChecks.run(pipeline, facts, catalog, out);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.outboxcdc.admin.check;
+
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.catalog.CatalogTable.Column;
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.ConnectorSettings;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Router;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Whether a table has the columns that its router reads, in types that it accepts. */
+record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findings out) {
+
+    private static final Set<String> INTEGERS = Set.of("smallint", "integer", "bigint");
+
+    void run() {
+        for (ColumnRole role : ColumnRole.values()) {
+            if (router.requires(role)) {
+                find(role.option(), router.candidates(role)).ifPresent(column -> check(role, column));
+            }
+        }
+        for (Router.Placement placement : router.requiredPlacements()) {
+            find(Router.PLACEMENTS, List.of(placement.column()))
+                    .filter(column -> placement.target().equals("partition"))
+                    .ifPresent(column -> expect(INTEGERS.contains(column.type()), column, "an integer"));
+        }
+    }
+
+    /** The needed columns that exist and are not published. Without a known router, those with the default names count. */
+    static List<String> unpublished(Pipeline pipeline, CatalogTable table) {
+        List<String> published = table.columns().stream()
+                .filter(Column::published)
+                .map(Column::name)
+                .toList();
+        List<String> lacking = table.router(pipeline).orElse(Router.SHIPPED).requiredColumns().stream()
+                .filter(names -> Collections.disjoint(names, published))
+                .flatMap(List::stream)
+                .toList();
+        return table.columnNames().stream().filter(lacking::contains).toList();
+    }
+
+    private Optional<Column> find(String option, List<String> names) {
+        Optional<Column> found = names.stream()
+                .flatMap(name -> table.column(name).stream())
+                .min(Comparator.comparing(column -> !column.published()));
+        if (found.isEmpty()) {
+            String fix = "Set " + router.setting(option) + " to one of " + table.columnNames() + " (case-sensitive)."
+                    + " If the table is not an outbox, exclude it with table.include.list.";
+            report("COLUMN_MISSING", out.object() + " has no column " + String.join(" or ", names), fix);
+        }
+        return found;
+    }
+
+    private void check(ColumnRole role, Column column) {
+        String type = column.type();
+        switch (role) {
+            case AGGREGATE_TYPE -> expect(isText(column), column, "text or an enum");
+            case HEADERS -> expect(isText(column), column, "json, jsonb, text or hstore");
+            case TIMESTAMP -> expect(type.matches("timestamp [a-z ]+"), column, "a timestamp");
+            case SCHEMA_VERSION -> expect(type.equals("smallint") || type.equals("integer"), column, "an integer");
+            case PAYLOAD -> ConverterChecks.column(pipeline, "value", type, out);
+            default -> {}
+        }
+    }
+
+    /** Debezium delivers most types as strings, except arrays, booleans, dates, geometry, numbers, intervals and bits. */
+    private static boolean isText(Column column) {
+        return "ABDGNTV".indexOf(column.category()) < 0 && !column.type().equals("bytea");
+    }
+
+    private void expect(boolean accepted, Column column, String wanted) {
+        if (!accepted) {
+            String problem =
+                    "column " + column.name() + " of " + out.object() + " is " + column.type() + ", not " + wanted;
+            report("COLUMN_TYPE", problem, "Change the column's type, or configure another column.");
+        }
+    }
+
+    /** Only a warning where an earlier transform or a custom converter may reshape the row. */
+    private void report(String code, String problem, String fix) {
+        ConnectorSettings settings = pipeline.settings();
+        boolean first = settings.list("transforms").indexOf(router.alias())
+                == pipeline.routers().indexOf(router);
+        out.errorIf(first && settings.list("converters").isEmpty(), code, problem, fix);
+    }
+}

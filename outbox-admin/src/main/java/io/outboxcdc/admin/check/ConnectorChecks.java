@@ -1,0 +1,68 @@
+package io.outboxcdc.admin.check;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.check.Facts.Connector;
+import io.outboxcdc.admin.model.Pipeline;
+
+/** The connector's heartbeat, its deployed version, and conflicts with other connectors. */
+final class ConnectorChecks {
+
+    private static final String MESSAGE = "pg_logical_emit_message";
+
+    private ConnectorChecks() {}
+
+    static void run(Pipeline pipeline, Facts facts, Findings out) {
+        heartbeat(pipeline, facts, out);
+        for (Connector connector : facts.connectors()) {
+            if (connector.name().equals(facts.name())) {
+                deployed(pipeline, connector, out);
+            } else if (!connector.state().equals("STOPPED")) {
+                neighbour(pipeline, connector, out);
+            }
+        }
+    }
+
+    private static void heartbeat(Pipeline pipeline, Facts facts, Findings out) {
+        String query = "heartbeat.action.query";
+        String effect = "an idle outbox retains the WAL of busy tables";
+        boolean published = facts.database()
+                .flatMap(Catalog::publication)
+                .flatMap(Catalog.Publication::tables)
+                .map(tables -> tables.stream().anyMatch(pipeline::heartbeatMentions))
+                .orElse(true);
+        if (pipeline.settings().text(query).isEmpty()) {
+            out.warn(query, "no " + query + ": " + effect, SettingChecks.COPY);
+        } else if (!published && !pipeline.heartbeatMentions(MESSAGE)) {
+            out.warn(query, query + " writes to no table of the slot's publication: " + effect, SettingChecks.COPY);
+        }
+        String initial = "database.initial.statements";
+        if (!pipeline.settings().keyword(initial, "").contains(MESSAGE)) {
+            out.warn(initial, "no message in " + initial + ": after a restart " + effect, SettingChecks.COPY);
+        }
+    }
+
+    private static void deployed(Pipeline pipeline, Connector deployed, Findings out) {
+        if (deployed.version().matches("([0-2]\\.\\d+|3\\.[0-6])\\..*")) {
+            String problem =
+                    "Debezium " + deployed.version() + " can lose rows of COPY and overlapping transactions on restart";
+            out.warn("DEBEZIUM_VERSION", problem, "Upgrade to Debezium 3.7 or later.");
+        }
+        if (pipeline.differsFrom(deployed.pipeline(), "topic.prefix")) {
+            String before = deployed.pipeline().settings().text("topic.prefix").orElse("");
+            String problem = "the offset is stored under the prefix " + before + ": unconfirmed events are redelivered";
+            out.warn("topic.prefix", problem, "Keep the prefix unless that is intended.");
+        }
+    }
+
+    /** A second connector on a slot reports RUNNING and waits forever, or takes over when the first stops. */
+    private static void neighbour(Pipeline pipeline, Connector other, Findings out) {
+        if (other.pipeline().database().equals(pipeline.database())
+                && !pipeline.differsFrom(other.pipeline(), "slot.name")) {
+            out.error(
+                    "SLOT_SHARED",
+                    "connector " + other.name() + " also reads slot "
+                            + pipeline.slot().orElse("") + ": only one of them gets events",
+                    "Give this connector its own slot. If it replaces the other one, stop that first.");
+        }
+    }
+}

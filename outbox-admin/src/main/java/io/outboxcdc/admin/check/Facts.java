@@ -1,0 +1,39 @@
+package io.outboxcdc.admin.check;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.kafka.KafkaCluster;
+import io.outboxcdc.admin.model.Pipeline;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+/**
+ * What is known about a pipeline's surroundings. Checks skip whatever is empty.
+ *
+ * @param name the connector's name
+ * @param connectors all connectors of the Connect cluster
+ */
+public record Facts(String name, List<Connector> connectors, Optional<Catalog> database, Optional<KafkaCluster> kafka) {
+
+    /** A deployed connector. The plugin's {@code version} is empty text before Connect 4.1. */
+    public record Connector(String name, String state, String version, Pipeline pipeline) {}
+
+    public static Facts none(String name) {
+        return new Facts(name, List.of(), Optional.empty(), Optional.empty());
+    }
+
+    public Facts with(Catalog catalog) {
+        return new Facts(name, connectors, Optional.of(catalog), kafka);
+    }
+
+    /** The connector as it is deployed now, which may differ from the pipeline being checked. */
+    Optional<Connector> deployed() {
+        return connectors.stream()
+                .filter(connector -> connector.name().equals(name))
+                .findFirst();
+    }
+
+    boolean isDeployedWith(Predicate<Pipeline> property) {
+        return deployed().map(Connector::pipeline).filter(property).isPresent();
+    }
+}

@@ -1,0 +1,50 @@
+package io.outboxcdc.admin.check;
+
+import io.outboxcdc.admin.kafka.KafkaCluster;
+import io.outboxcdc.admin.model.Pipeline;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+/** Whether the brokers can create the pipeline's topics and complete its transactions. */
+final class KafkaChecks {
+
+    /** Brokers do not report their release, only the metadata levels that they support. */
+    private static final int METADATA_4_3 = 30;
+
+    private static final int METADATA_4_4 = 33;
+
+    private KafkaChecks() {}
+
+    static void run(Pipeline pipeline, Facts facts, Findings out) {
+        collisions(pipeline, facts.kafka().map(KafkaCluster::topicNames).orElse(Set.of()), out);
+        facts.kafka().ifPresent(kafka -> transactions(kafka, out.on("brokers")));
+    }
+
+    /** Independent of the connector's settings: a worker with exactly-once enabled runs every connector in transactions. */
+    private static void transactions(KafkaCluster kafka, Findings out) {
+        String atLeastOnce = "workers with exactly.once.source.support=disabled and the at-least-once configuration.";
+        if (kafka.metadataLevel() >= METADATA_4_3 && kafka.metadataLevel() <= METADATA_4_4) {
+            out.warn(
+                    "KAFKA_20734",
+                    "the brokers run Kafka 4.3 or 4.4: up to 4.3.2 and 4.4.0 they omit the transaction marker of a leaderless"
+                            + " partition, which hides or loses its events",
+                    "Run a release that fixes KAFKA-20734, a new 4.2 cluster, or " + atLeastOnce);
+        }
+    }
+
+    private static void collisions(Pipeline pipeline, Set<String> existing, Findings out) {
+        Map<String, String> taken = new HashMap<>();
+        existing.forEach(topic -> taken.put(topic.replace('.', '_'), topic));
+        for (String topic : pipeline.allowedTopics()) {
+            String other = taken.putIfAbsent(topic.replace('.', '_'), topic);
+            if (other != null && !other.equals(topic)) {
+                String problem = "topic " + topic + " collides with " + other + ": Kafka treats . and _ as equal";
+                out.error(
+                        "route.topic.allow.list",
+                        problem,
+                        "Rename the aggregate type, or set route.topic.replacement.");
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.outboxcdc.admin.check;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.Catalog.Publication;
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.model.Pipeline;
+
+import java.util.List;
+import java.util.Set;
+
+/** Whether the publication sends every insert, under a name that the connector captures, with the needed columns. */
+record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
+
+    void run(Catalog catalog, Findings all) {
+        Findings out = all.on(label());
+        if (catalog.publication().isEmpty()) {
+            out.critical(
+                    "PUBLICATION_MISSING",
+                    label() + " does not exist",
+                    "Apply sql/30_publication.sql before sql/40_slot.sql, or correct publication.name."
+                            + " If it existed before, follow docs/how-to/recover-a-slot.md#after-a-dropped-publication.");
+            return;
+        }
+        Publication publication = catalog.publication().get();
+        String insertsOnly = alter("SET (publish = 'insert')");
+        if (!publication.operations().contains("insert")) {
+            out.critical("PUBLICATION_WITHOUT_INSERTS", label() + " does not publish inserts", insertsOnly);
+        }
+        if (!Set.of("insert").containsAll(publication.operations())) {
+            String problem = label() + " publishes " + publication.operations() + ", but only inserts become events";
+            out.info("PUBLICATION_BEYOND_INSERTS", problem, "If nothing else needs the others, " + insertsOnly);
+        }
+        if (publication.youngerThanSlot()) {
+            out.warn(
+                    "PUBLICATION_AFTER_SLOT",
+                    label() + " is younger than the position of its slot: earlier rows may be blocked or skipped",
+                    "Run outboxctl verify. Create publications before their slots.");
+        }
+        catalog.tables().forEach(table -> table(table, publication, all.on("table " + table.id())));
+    }
+
+    private void table(CatalogTable table, Publication publication, Findings out) {
+        String add = alter("ADD TABLE " + Findings.sql(table.id()));
+        String readd = "In one transaction: " + alter("DROP TABLE " + Findings.sql(table.id())) + " " + add;
+        if (!table.published()) {
+            out.critical("PUBLICATION_WITHOUT_TABLE", label() + " does not contain " + out.object(), add);
+        } else if (table.root().partitioned()) {
+            partitions(table, publication, out);
+        }
+        table.rowFilter().ifPresent(filter -> {
+            String problem = label() + " publishes only some rows of " + table.id() + ": WHERE " + filter;
+            out.critical("PUBLICATION_ROW_FILTER", problem, readd);
+        });
+        List<String> columns = ColumnChecks.unpublished(pipeline, table);
+        if (!columns.isEmpty()) {
+            String problem = label() + " leaves out " + String.join(", ", columns) + " of " + out.object();
+            String shipped =
+                    " With the shipped scripts, SET outbox.publish_created_at = 'on' and reapply them instead.";
+            out.critical(
+                    "PUBLICATION_WITHOUT_COLUMN", problem, columns.contains("created_at") ? readd + shipped : readd);
+        }
+    }
+
+    /** Rows carry the root's name only if the root itself is published and publish_via_partition_root is on. */
+    private void partitions(CatalogTable table, Publication publication, Findings out) {
+        if (publication.viaRoot() && table.root().published()) {
+            if (!pipeline.isOutbox(table.id())) {
+                CaptureChecks.excluded(pipeline, table.id(), out);
+            }
+        } else if (table.leaves().isEmpty()
+                || !table.leaves().stream().allMatch(leaf -> pipeline.isOutbox(leaf.id()))) {
+            String found = publication.viaRoot() ? " lists only partitions" : " has publish_via_partition_root off";
+            String add = table.root().published() ? "" : " " + alter("ADD TABLE " + Findings.sql(table.id()));
+            out.critical(
+                    "PUBLICATION_NOT_VIA_ROOT",
+                    label() + found + ": rows of " + table.id() + " carry partition names, which the connector skips",
+                    alter("SET (publish_via_partition_root = true)") + add);
+        }
+    }
+
+    private String label() {
+        return "publication " + name;
+    }
+
+    private String alter(String action) {
+        return "ALTER PUBLICATION " + Findings.sql(name) + " " + action + ";";
+    }
+}

@@ -1,0 +1,54 @@
+package io.outboxcdc.admin.check;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.admin.catalog.ServerSettings;
+/** Server settings that prevent replication or make an outage worse. */
+final class ServerChecks {
+
+    private static final double CROWDED = 0.8;
+    private static final long DAY_SECONDS = 86_400;
+
+    private ServerChecks() {}
+
+    static void run(Catalog catalog, Findings out) {
+        ServerSettings server = catalog.server();
+        run(server, out);
+        boolean streaming = catalog.slot().flatMap(ReplicationSlot::activePid).isPresent();
+        if (!streaming && server.usedWalSenders() >= server.maxWalSenders()) {
+            String fix = restartWith("max_wal_senders", server.usedWalSenders() + 2);
+            out.error("NO_FREE_WAL_SENDER", "all " + server.maxWalSenders() + " WAL senders are in use", fix);
+        }
+    }
+
+    static void run(ServerSettings server, Findings out) {
+        if (!server.walLevel().equals("logical")) {
+            out.error(
+                    "WAL_LEVEL_NOT_LOGICAL", "wal_level is " + server.walLevel(), restartWith("wal_level", "logical"));
+        }
+        if (server.maxSlotWalKeepBytes().isEmpty()) {
+            String key = "max_slot_wal_keep_size";
+            out.warn(key, key + " is -1: an inactive slot can fill the disk", "Set a limit that fits the WAL volume.");
+        }
+        long idle = server.idleSlotTimeoutSeconds();
+        if (idle > 0 && idle < DAY_SECONDS) {
+            String key = "idle_replication_slot_timeout";
+            out.warn(key, key + " is " + idle + " s: a longer stop loses the slot", "Set it to 0 or at least 1d.");
+        }
+        if (server.walSenderTimeoutMillis() == 0) {
+            out.warn("wal_sender_timeout", "wal_sender_timeout is 0: a hung client keeps its slot", "Set it to 60s.");
+        }
+        crowded("max_replication_slots", server.usedSlots(), server.maxSlots(), out);
+        crowded("max_wal_senders", server.usedWalSenders(), server.maxWalSenders(), out);
+    }
+
+    static String restartWith(String setting, Object value) {
+        return "ALTER SYSTEM SET " + setting + " = " + value + "; then restart the server.";
+    }
+
+    private static void crowded(String key, int used, int limit, Findings out) {
+        if (used > CROWDED * limit) {
+            out.warn(key, used + " of " + key + " = " + limit + " are in use", restartWith(key, 2 * used));
+        }
+    }
+}

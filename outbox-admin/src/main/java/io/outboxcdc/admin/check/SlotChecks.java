@@ -1,0 +1,76 @@
+package io.outboxcdc.admin.check;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.admin.catalog.ServerSettings;
+import io.outboxcdc.admin.model.Pipeline;
+/** Whether the slot is usable, and the connector's role may read it. */
+final class SlotChecks {
+
+    private static final String RENAME =
+            "Choose another slot.name. SET outbox.slot_name to it, then apply sql/40_slot.sql and sql/50_grants.sql.";
+    private static final String RECOVER = "docs/how-to/recover-a-slot.md.";
+
+    private SlotChecks() {}
+
+    static void run(Pipeline pipeline, Facts facts, Catalog catalog, Findings out) {
+        if (pipeline.slot().isPresent()) {
+            Findings ofSlot = out.on("slot " + pipeline.slot().get());
+            catalog.slot()
+                    .ifPresentOrElse(
+                            slot -> existing(pipeline, facts, slot, catalog.database(), ofSlot),
+                            () -> missing(catalog.server(), ofSlot));
+        }
+        pipeline.role().ifPresent(name -> role(Findings.sql(name), catalog, out.on("role " + name)));
+    }
+
+    private static void missing(ServerSettings server, Findings out) {
+        out.error(
+                "SLOT_MISSING",
+                out.object() + " does not exist: the connector would create it and miss every row committed before",
+                "Apply sql/40_slot.sql, or correct slot.name. If it existed before, see " + RECOVER);
+        if (server.usedSlots() >= server.maxSlots()) {
+            String fix = ServerChecks.restartWith("max_replication_slots", server.usedSlots() + 2);
+            out.on("server").error("NO_FREE_SLOT", "all " + server.maxSlots() + " replication slots are in use", fix);
+        }
+    }
+
+    private static void existing(Pipeline pipeline, Facts facts, ReplicationSlot slot, String database, Findings out) {
+        String plugin = pipeline.settings().keyword("plugin.name", "decoderbufs");
+        if (!slot.plugin().equals(plugin) && !pipeline.settings().isReference("plugin.name")) {
+            String found = slot.logical() ? " uses " + slot.plugin() : " is physical";
+            out.error("SLOT_PLUGIN", out.object() + found + ", but plugin.name is " + plugin, RENAME);
+        }
+        if (slot.logical() && !slot.database().equals(database)) {
+            out.error("SLOT_DATABASE", out.object() + " belongs to database " + slot.database(), RENAME);
+        }
+        if (slot.lost()) {
+            out.error("SLOT_LOST", out.object() + " is invalidated and can never be read again", "See " + RECOVER);
+        }
+        if (slot.activePid().isPresent()
+                && !facts.isDeployedWith(deployed -> deployed.slot().equals(pipeline.slot()))) {
+            out.error(
+                    "SLOT_ACTIVE",
+                    out.object() + " is in use by " + slot.client(),
+                    "Give this connector its own slot. If it replaces that client, stop the client first; a dead one is"
+                            + " disconnected after wal_sender_timeout.");
+        }
+    }
+
+    private static void role(String name, Catalog catalog, Findings out) {
+        if (catalog.role().isEmpty()) {
+            out.error(
+                    "ROLE_MISSING",
+                    out.object() + " does not exist",
+                    "Apply sql/10_roles.sql, or correct database.user.");
+            return;
+        }
+        if (!catalog.role().get().canLogIn()) {
+            out.error("ROLE_WITHOUT_LOGIN", out.object() + " cannot log in", "ALTER ROLE " + name + " LOGIN;");
+        }
+        if (!catalog.role().get().canReplicate()) {
+            String fix = "ALTER ROLE " + name + " REPLICATION; or, on RDS, GRANT rds_replication TO " + name + ";";
+            out.error("ROLE_WITHOUT_REPLICATION", out.object() + " lacks the replication privilege", fix);
+        }
+    }
+}
