@@ -3,6 +3,7 @@ package io.outboxcdc.it;
 import io.outboxcdc.relay.database.Database;
 import io.outboxcdc.relay.database.Sleep;
 import io.outboxcdc.relay.database.WakeUpCalls;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -267,7 +268,10 @@ class RelayIT {
     void whereTransactionsAreSerializableThoseOfTheRelayAreNot() throws Exception {
         outbox.execute("ALTER ROLE outbox_relay SET default_transaction_isolation = 'serializable'");
         try (Connection relay = new Database(
-                        RelayStack.jdbcUrl(stack.parts().postgres()), "outbox_relay", RelayStack.PASSWORD)
+                        RelayStack.jdbcUrl(stack.parts().postgres()),
+                        "outbox_relay",
+                        RelayStack.PASSWORD,
+                        TableName.OUTBOX)
                 .connect()) {
             assertThat(relay.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_READ_COMMITTED);
         } finally {
@@ -279,14 +283,14 @@ class RelayIT {
     @Test
     void aWriterCallsTheRelayWhoseShardsSleep() throws Exception {
         AtomicInteger calls = new AtomicInteger();
-        Database database =
-                new Database(RelayStack.jdbcUrl(stack.parts().postgres()), "outbox_relay", RelayStack.PASSWORD);
+        Database database = new Database(
+                RelayStack.jdbcUrl(stack.parts().postgres()), "outbox_relay", RelayStack.PASSWORD, TableName.OUTBOX);
         try (Connection relay = database.connect();
                 WakeUpCalls listener = new WakeUpCalls(database, Duration.ofSeconds(1), calls::incrementAndGet)) {
             new Thread(listener, "listener").start();
             await("it listens").atMost(SOON).until(() -> calls.get() == 1);
             for (int shard = 0; shard < 4; shard++) {
-                assertThat(new Sleep(relay, shard).begin()).isTrue();
+                assertThat(new Sleep(relay, TableName.OUTBOX, shard).begin()).isTrue();
             }
 
             outbox.insert(OutboxRow.of("calling"));

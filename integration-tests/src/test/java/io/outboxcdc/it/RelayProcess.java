@@ -114,12 +114,16 @@ public final class RelayProcess implements AutoCloseable {
         }
     }
 
-    long metric(String name) throws IOException, InterruptedException {
-        HttpResponse<String> answer = HttpClient.newHttpClient()
+    HttpResponse<String> get(String path) throws IOException, InterruptedException {
+        return HttpClient.newHttpClient()
                 .send(
-                        HttpRequest.newBuilder(url().orElseThrow().resolve("metrics"))
+                        HttpRequest.newBuilder(url().orElseThrow().resolve(path))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
+    }
+
+    long metric(String name) throws IOException, InterruptedException {
+        HttpResponse<String> answer = get("metrics");
         Matcher line = Pattern.compile("(?m)^" + name + " (\\S+)$").matcher(answer.body());
         if (!line.find()) {
             throw new IllegalStateException("No metric " + name + " in:\n" + answer.body());

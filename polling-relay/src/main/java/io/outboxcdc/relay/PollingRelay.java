@@ -69,7 +69,7 @@ public final class PollingRelay implements AutoCloseable {
         this.timers = Executors.newScheduledThreadPool(3, work -> daemon(work, "relay-timer"));
         try {
             this.server = ReadOnlyServer.start(
-                    configuration.httpAddress(), configuration.httpPort(), new Pages(counts, shards::isAnswering));
+                    configuration.httpAddress(), configuration.httpPort(), new Pages(counts, shards::readinessProblem));
         } catch (IOException e) {
             admin.close(Duration.ZERO);
             throw e;
@@ -89,15 +89,15 @@ public final class PollingRelay implements AutoCloseable {
         List<String> problems = new ArrayList<>();
         OutboxLayout layout;
         try (Connection connection = configuration.database().connect()) {
-            layout = OutboxLayout.read(connection, configuration.columns(), problems)
+            layout = OutboxLayout.read(connection, configuration.database().table(), configuration.columns(), problems)
                     .orElseThrow(
                             () -> new ConfigurationException("The database " + configuration.database(), problems));
         }
         checkColumns(layout, configuration);
-        if (!layout.role().equals("outbox_relay")) {
+        if (!layout.role().endsWith("outbox_relay")) {
             LOG.warn(
                     "Logged in as {}: rows that break the table's check cannot be marked, and hold up their shard."
-                            + " Use outbox_relay.",
+                            + " Use the pipeline's outbox_relay role.",
                     layout.role());
         }
         PollingRelay relay = new PollingRelay(configuration, layout, new Counts());
@@ -117,7 +117,8 @@ public final class PollingRelay implements AutoCloseable {
                 new AggregateKey(null, null),
                 0,
                 Instant.EPOCH,
-                Collections.nCopies(layout.columns().size(), null));
+                Collections.nCopies(layout.columns().size(), null),
+                Map.of());
         try {
             RelayContext.records(configuration, layout, options).of(row, Instant.EPOCH);
         } catch (RuntimeException e) {

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.relay.database.Sleep;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -286,10 +287,11 @@ class PollingSqlIT extends EachPostgresVersion {
         try (Connection relay = database.connect();
                 Statement listen = relay.createStatement()) {
             listen.execute("LISTEN outbox");
-            Sleep sleep = new Sleep(relay, shard);
+            Sleep sleep = new Sleep(relay, TableName.OUTBOX, shard);
 
             assertThat(callsAfter(relay, Events.INSERT)).isEmpty();
-            assertThat(new Sleep(relay, (shard + 1) % 4).begin()).isTrue();
+            assertThat(new Sleep(relay, TableName.OUTBOX, (shard + 1) % 4).begin())
+                    .isTrue();
             assertThat(callsAfter(relay, Events.INSERT)).isEmpty();
             assertThat(sleep.begin()).isTrue();
             assertThat(callsAfter(relay, Events.INSERT)).containsExactly("");
@@ -306,7 +308,7 @@ class PollingSqlIT extends EachPostgresVersion {
         try (Connection relay = database.connect();
                 Connection writer = database.connect();
                 Statement insert = writer.createStatement()) {
-            Sleep sleep = new Sleep(relay, shard);
+            Sleep sleep = new Sleep(relay, TableName.OUTBOX, shard);
             writer.setAutoCommit(false);
             insert.execute(Events.INSERT);
 
@@ -323,7 +325,7 @@ class PollingSqlIT extends EachPostgresVersion {
         try (Connection relay = database.connect();
                 Statement listen = relay.createStatement()) {
             listen.execute("LISTEN outbox");
-            assertThat(new Sleep(relay, shard).begin()).isTrue();
+            assertThat(new Sleep(relay, TableName.OUTBOX, shard).begin()).isTrue();
 
             assertThat(callsAfter(relay, Events.INSERT)).isEmpty();
         }
@@ -359,7 +361,7 @@ class PollingSqlIT extends EachPostgresVersion {
         scripts.applyTo(database.connect());
         int shard = Integer.parseInt(database.one("SELECT outbox_shard_of('7', 4)"));
         try (Connection relay = database.connect()) {
-            assertThat(new Sleep(relay, shard).begin()).isTrue();
+            assertThat(new Sleep(relay, TableName.OUTBOX, shard).begin()).isTrue();
             assertThatThrownBy(() -> database.runAs("postgres", write)).hasMessageContaining("NOTIFY");
 
             scripts.with("outbox.polling_notify", "off").applyTo(database.connect());

@@ -3,6 +3,7 @@ package io.outboxcdc.monitor.config;
 import io.outboxcdc.monitor.core.Thresholds;
 import io.outboxcdc.monitor.read.ConnectTarget;
 import io.outboxcdc.monitor.read.DatabaseTarget;
+import io.outboxcdc.sql.TableName;
 
 import java.net.URI;
 import java.nio.file.Path;
@@ -62,7 +63,9 @@ public record Configuration(
             String password,
             Duration interval,
             List<String> inboxConsumers,
-            Duration inboxWindow) {
+            Duration inboxWindow,
+            List<TableName> outboxes,
+            TableName inbox) {
 
         @Override
         public String toString() {

@@ -12,6 +12,7 @@ import io.outboxcdc.monitor.read.DatabaseTarget;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.PostgresUrl;
+import io.outboxcdc.sql.TableName;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +113,11 @@ public final class ConfigurationReader {
                 entries.text(Option.UPKEEP_PASSWORD, name),
                 entries.duration(Option.UPKEEP_INTERVAL, name),
                 Values.names(entries.text(Option.UPKEEP_INBOXES, name)),
-                entries.duration(Option.UPKEEP_INBOX_WINDOW, name));
+                entries.duration(Option.UPKEEP_INBOX_WINDOW, name),
+                Arrays.stream(entries.text(Option.UPKEEP_TABLES, name).split(",", -1))
+                        .map(text -> table(Option.UPKEEP_TABLES.key(name), text))
+                        .toList(),
+                table(Option.UPKEEP_INBOX_TABLE.key(name), entries.text(Option.UPKEEP_INBOX_TABLE, name)));
         for (Option option : List.of(Option.UPKEEP_INTERVAL, Option.UPKEEP_INBOX_WINDOW)) {
             if (entries.duration(option, name).isZero()) {
                 entries.problem(option.key(name) + " is 0");
@@ -124,6 +129,15 @@ public final class ConfigurationReader {
             }
         }
         return user.map(given -> target);
+    }
+
+    private TableName table(String key, String text) {
+        try {
+            return TableName.parse(text);
+        } catch (IllegalArgumentException e) {
+            entries.problem(key + ": " + e.getMessage());
+            return TableName.OUTBOX;
+        }
     }
 
     private DatabaseTarget database(String name, List<String> clusters) {

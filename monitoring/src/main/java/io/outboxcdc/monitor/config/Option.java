@@ -52,6 +52,13 @@ enum Option {
                     + " outbox_owner, and of inbox_owner if inboxes are named."),
     UPKEEP_PASSWORD("database.<database>.upkeep.password", Kind.SECRET, "", "Its password."),
     UPKEEP_INTERVAL("database.<database>.upkeep.interval", Kind.DURATION, "1min", "The pause between two rounds."),
+    UPKEEP_TABLES(
+            "database.<database>.upkeep.tables",
+            Kind.TEXT,
+            "public.outbox",
+            "The outboxes to maintain, as schema.table, separated by commas."),
+    UPKEEP_INBOX_TABLE(
+            "database.<database>.upkeep.inbox.table", Kind.TEXT, "public.inbox", "The inbox, as schema.table."),
     UPKEEP_INBOXES(
             "database.<database>.upkeep.inbox.consumers",
             Kind.NAMES,

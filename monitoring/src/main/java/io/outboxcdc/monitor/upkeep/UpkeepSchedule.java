@@ -5,6 +5,7 @@ import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
 import io.outboxcdc.monitor.metric.UpkeepCounts;
+import io.outboxcdc.sql.TableName;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,7 +79,7 @@ public final class UpkeepSchedule implements AutoCloseable {
 
     private void round(UpkeepTarget target) {
         try {
-            outbox(target);
+            outboxes(target);
             inbox(target);
             counts.merge(target.database(), UpkeepCounts.NONE.afterDone(), (before, one) -> before.afterDone());
         } catch (SQLException | RuntimeException e) {
@@ -92,9 +93,24 @@ public final class UpkeepSchedule implements AutoCloseable {
         }
     }
 
-    private static void outbox(UpkeepTarget target) throws SQLException, InterruptedException {
+    /** An outbox that fails must not keep the others from getting their partitions. */
+    private static void outboxes(UpkeepTarget target) throws SQLException, InterruptedException {
+        SQLException failure = null;
+        for (TableName table : target.outboxes()) {
+            try {
+                outbox(target, table);
+            } catch (SQLException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private static void outbox(UpkeepTarget target, TableName table) throws SQLException, InterruptedException {
         try (Connection connection = dataSource(target).getConnection()) {
-            for (UpkeepStep step : OutboxUpkeep.round(connection)) {
+            for (UpkeepStep step : OutboxUpkeep.round(connection, table)) {
                 if (step.kind() == UpkeepStep.Kind.KEPT) {
                     // Said again in each round; the table outbox_partition has it too.
                     LOG.debug("The {}: {}", target, step);
@@ -107,7 +123,7 @@ public final class UpkeepSchedule implements AutoCloseable {
 
     private static void inbox(UpkeepTarget target) throws SQLException {
         for (String consumer : target.inboxConsumers()) {
-            long forgotten = InboxRetention.of(dataSource(target), consumer, target.inboxWindow())
+            long forgotten = InboxRetention.of(dataSource(target), consumer, target.inboxWindow(), target.inbox())
                     .forget();
             if (forgotten > 0) {
                 LOG.info("The {}: forgot {} claims of consumer {}", target, forgotten, consumer);

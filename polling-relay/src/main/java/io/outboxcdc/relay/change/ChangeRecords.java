@@ -1,6 +1,7 @@
 package io.outboxcdc.relay.change;
 
 import io.outboxcdc.relay.core.EventRow;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
@@ -16,9 +17,7 @@ import java.util.Map;
  */
 public final class ChangeRecords {
 
-    private static final String SCHEMA = "public";
-    private static final String TABLE = "outbox";
-
+    private final TableName table;
     private final List<OutboxColumn> columns;
     private final Schema row;
     private final Schema source;
@@ -33,11 +32,12 @@ public final class ChangeRecords {
      * @param columns in the order of the values of {@link EventRow}
      * @param name what the connector would have as its {@code topic.prefix}
      */
-    public ChangeRecords(List<OutboxColumn> columns, String name, String database) {
+    public ChangeRecords(List<OutboxColumn> columns, String name, String database, TableName table) {
+        this.table = table;
         this.columns = List.copyOf(columns);
         this.name = name;
         this.database = database;
-        this.topic = name + "." + SCHEMA + "." + TABLE;
+        this.topic = name + "." + table.schema() + "." + table.table();
         SchemaBuilder builder = SchemaBuilder.struct().optional().name(topic + ".Value");
         columns.forEach(column -> builder.field(column.name(), column.type().schema()));
         row = builder.build();
@@ -60,6 +60,11 @@ public final class ChangeRecords {
                 .build();
     }
 
+    /** In the order of the values of {@link EventRow}. */
+    public List<OutboxColumn> columns() {
+        return columns;
+    }
+
     /**
      * The record of a row's INSERT.
      *
@@ -75,8 +80,8 @@ public final class ChangeRecords {
                 .put("name", name)
                 .put("ts_ms", written(event, now).toEpochMilli())
                 .put("db", database)
-                .put("schema", SCHEMA)
-                .put("table", TABLE);
+                .put("schema", table.schema())
+                .put("table", table.table());
         Struct value = new Struct(change)
                 .put("after", after)
                 .put("source", origin)

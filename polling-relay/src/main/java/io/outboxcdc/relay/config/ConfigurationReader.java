@@ -6,6 +6,7 @@ import io.outboxcdc.router.OutboxRouter;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.PostgresUrl;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
@@ -43,6 +44,7 @@ public final class ConfigurationReader {
 
     private final ConfigurationFile file;
     private final Map<String, Object> values = new HashMap<>();
+    private TableName table = TableName.OUTBOX;
 
     private ConfigurationReader(ConfigurationFile file) {
         this.file = file;
@@ -80,6 +82,7 @@ public final class ConfigurationReader {
         own.keySet().stream().filter(key -> !known.contains(key)).sorted().forEach(key -> file.unknown(key, known));
         checkUrl(own.getOrDefault(RelayOption.JDBC_URL.key(), ""));
         checkKafka();
+        readTable();
         try {
             new OutboxRouter<SourceRecord>().configure(router());
         } catch (ConfigException e) {
@@ -102,6 +105,14 @@ public final class ConfigurationReader {
         }
     }
 
+    private void readTable() {
+        try {
+            table = TableName.parse(text(RelayOption.TABLE));
+        } catch (IllegalArgumentException e) {
+            file.problem(RelayOption.TABLE.key() + ": " + e.getMessage());
+        }
+    }
+
     private void checkKafka() {
         Map<String, String> kafka = file.under(RelayOption.KAFKA);
         if (!kafka.containsKey(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)) {
@@ -118,7 +129,8 @@ public final class ConfigurationReader {
                 new Database(
                         text(RelayOption.JDBC_URL),
                         text(RelayOption.JDBC_USER),
-                        ((Password) value(RelayOption.JDBC_PASSWORD)).value()),
+                        ((Password) value(RelayOption.JDBC_PASSWORD)).value(),
+                        table),
                 ((List<?>) value(RelayOption.COLUMNS))
                         .stream().map(String.class::cast).toList(),
                 text(RelayOption.NAME),
@@ -150,6 +162,8 @@ public final class ConfigurationReader {
 
     private Map<String, String> router() {
         Map<String, String> options = new HashMap<>(ROUTER);
+        // A list of regular expressions: a dot stands in for any character that has a meaning there.
+        options.put("table.include.list", (table.schema() + "." + table.table()).replaceAll("\\W", "."));
         options.putAll(file.under(RelayOption.ROUTER));
         return options;
     }

@@ -26,6 +26,12 @@ public enum RelayOption {
             "The role of sql/65_polling.sql. Another one is asked for each row that it marks whether the row is legal, and"
                     + " cannot mark one that is not."),
     JDBC_PASSWORD("jdbc.password", ConfigDef.Type.PASSWORD, "", null, "Its password."),
+    TABLE(
+            "table",
+            ConfigDef.Type.STRING,
+            "public.outbox",
+            new NonEmptyString(),
+            "The outbox as schema.table, quoted as in SQL. Each outbox needs its own relay.name."),
     COLUMNS(
             "columns",
             ConfigDef.Type.LIST,

@@ -1,5 +1,7 @@
 package io.outboxcdc.relay.database;
 
+import io.outboxcdc.sql.TableName;
+
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -11,7 +13,7 @@ import java.util.Properties;
  *
  * @param url {@code jdbc:postgresql:...}, without a password
  */
-public record Database(String url, String user, String password) {
+public record Database(String url, String user, String password, TableName table) {
 
     private static final String CONNECT_SECONDS = "10";
 

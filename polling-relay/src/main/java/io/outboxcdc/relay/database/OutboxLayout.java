@@ -2,6 +2,7 @@ package io.outboxcdc.relay.database;
 
 import io.outboxcdc.relay.change.ColumnType;
 import io.outboxcdc.relay.change.OutboxColumn;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -22,7 +23,8 @@ import java.util.Optional;
  * @param takenOver  whether another publisher takes the events that are written now
  * @param role       as whom the relay has logged in
  */
-public record OutboxLayout(String database, int shards, List<OutboxColumn> columns, boolean takenOver, String role) {
+public record OutboxLayout(
+        String database, TableName table, int shards, List<OutboxColumn> columns, boolean takenOver, String role) {
 
     private static final String TO_DO = " Apply sql/65_polling.sql with outbox.polling = on.";
 
@@ -37,16 +39,16 @@ public record OutboxLayout(String database, int shards, List<OutboxColumn> colum
      * @param wanted   the names of the columns for the router
      * @param problems takes everything that keeps the relay from working; then the layout is of no use
      */
-    public static Optional<OutboxLayout> read(Connection connection, List<String> wanted, List<String> problems)
-            throws SQLException {
-        Map<String, String> types = types(connection);
+    public static Optional<OutboxLayout> read(
+            Connection connection, TableName table, List<String> wanted, List<String> problems) throws SQLException {
+        Map<String, String> types = types(connection, table);
         if (types.isEmpty()) {
-            problems.add("there is no table public.outbox." + TO_DO);
+            problems.add("there is no table " + table + "." + TO_DO);
             return Optional.empty();
         }
         for (String own : List.of("seq", "published_at", "attempts", "created_at")) {
             if (!types.containsKey(own)) {
-                problems.add("public.outbox has no column " + own + "." + TO_DO);
+                problems.add(table + " has no column " + own + "." + TO_DO);
             }
         }
         List<OutboxColumn> columns = new ArrayList<>();
@@ -55,47 +57,49 @@ public record OutboxLayout(String database, int shards, List<OutboxColumn> colum
             Optional<ColumnType> known = Optional.ofNullable(type).flatMap(ColumnType::named);
             known.ifPresent(found -> columns.add(new OutboxColumn(name, found)));
             if (type == null) {
-                problems.add("public.outbox has no column " + name + ", which the option columns names; it has "
+                problems.add(table + " has no column " + name + ", which the option columns names; it has "
                         + String.join(", ", types.keySet()));
             } else if (known.isEmpty()) {
-                problems.add("column " + name + " of public.outbox is of type " + type
+                problems.add("column " + name + " of " + table + " is of type " + type
                         + ", which the relay cannot read; leave it out of the option columns");
             }
         }
-        if (text(connection, "SELECT to_regclass('public.outbox_shard')::text").isEmpty()) {
-            problems.add("there is no table public.outbox_shard." + TO_DO);
+        if (text(connection, table, "SELECT to_regclass('public.outbox_shard')::text")
+                .isEmpty()) {
+            problems.add("there is no table " + table.related("shard") + "." + TO_DO);
         }
         if (!problems.isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(new OutboxLayout(
-                text(connection, "SELECT current_database()::text").orElseThrow(),
-                countShards(connection),
+                text(connection, table, "SELECT current_database()::text").orElseThrow(),
+                table,
+                countShards(connection, table),
                 columns,
-                isTakenOver(connection),
-                text(connection, "SELECT current_user::text").orElseThrow()));
+                isTakenOver(connection, table),
+                text(connection, table, "SELECT current_user::text").orElseThrow()));
     }
 
     /** Whether new rows count as published from the start: see {@code sql/65_polling.sql}. */
-    public static boolean isTakenOver(Connection connection) throws SQLException {
-        return text(connection, """
+    public static boolean isTakenOver(Connection connection, TableName table) throws SQLException {
+        return text(connection, table, """
                         SELECT 'yes' FROM pg_attribute
                         WHERE attrelid = 'public.outbox'::regclass AND attname = 'published_at' AND atthasdef""").isPresent();
     }
 
     /** How many shards there are. */
-    public static int countShards(Connection connection) throws SQLException {
-        return Integer.parseInt(text(connection, "SELECT count(*)::text FROM public.outbox_shard")
+    public static int countShards(Connection connection, TableName table) throws SQLException {
+        return Integer.parseInt(text(connection, table, "SELECT count(*)::text FROM public.outbox_shard")
                 .orElseThrow());
     }
 
-    private static Map<String, String> types(Connection connection) throws SQLException {
+    private static Map<String, String> types(Connection connection, TableName table) throws SQLException {
         Map<String, String> types = new LinkedHashMap<>();
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("""
+                ResultSet row = statement.executeQuery(table.rewriteOutbox("""
                         SELECT a.attname, t.typname FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
                         WHERE a.attrelid = to_regclass('public.outbox') AND a.attnum > 0 AND NOT a.attisdropped
-                        ORDER BY a.attnum""")) {
+                        ORDER BY a.attnum"""))) {
             while (row.next()) {
                 types.put(row.getString(1), row.getString(2));
             }
@@ -103,9 +107,9 @@ public record OutboxLayout(String database, int shards, List<OutboxColumn> colum
         return types;
     }
 
-    private static Optional<String> text(Connection connection, String query) throws SQLException {
+    private static Optional<String> text(Connection connection, TableName table, String query) throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
+                ResultSet row = statement.executeQuery(table.rewriteOutbox(query))) {
             return row.next() ? Optional.ofNullable(row.getString(1)) : Optional.empty();
         }
     }

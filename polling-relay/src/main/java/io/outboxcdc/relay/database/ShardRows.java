@@ -5,6 +5,7 @@ import io.outboxcdc.relay.change.OutboxColumn;
 import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.BatchNote;
 import io.outboxcdc.relay.core.EventRow;
+import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Array;
@@ -16,12 +17,12 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * The events of one shard. There is no cursor: each time the lowest unpublished ones are read, so that a transaction that
@@ -29,18 +30,8 @@ import java.util.stream.IntStream;
  */
 public final class ShardRows {
 
-    /** Where the router's columns begin in what is read; the relay's own are before them. */
-    private static final int FIRST_COLUMN = 7;
-
-    /**
-     * How many bytes a value may have in memory. How far it is compressed shows only when it is read, and that costs as much as
-     * sending it; but no method makes of a byte more than this.
-     */
-    private static final String BYTES = """
-            coalesce(pg_column_size(%1$s)::bigint
-                * CASE pg_column_compression(%1$s) WHEN 'pglz' THEN 90 WHEN 'lz4' THEN 255 ELSE 1 END, 0)""";
-
     private final Connection connection;
+    private final TableName table;
     private final int shard;
     private final List<OutboxColumn> columns;
     private final String ofShard;
@@ -48,6 +39,7 @@ public final class ShardRows {
     /** Over a connection in auto-commit mode. */
     public ShardRows(Connection connection, int shard, OutboxLayout layout) {
         this.connection = connection;
+        this.table = layout.table();
         this.shard = shard;
         this.columns = layout.columns();
         // As in the index: the number of shards is a literal there.
@@ -58,10 +50,13 @@ public final class ShardRows {
      * The next unpublished events, in their order.
      *
      * @param blocked   aggregates whose events are left out
-     * @param mostBytes in memory; one event is read however large it is
+     * @param mostBytes in memory; at least one event is read
+     * @param fetchLimit values with more bytes stay on the server; see {@link EventRow#unfetched}
      */
-    public List<EventRow> read(Set<AggregateKey> blocked, int mostRows, long mostBytes) throws SQLException {
-        try (PreparedStatement read = connection.prepareStatement(query(!blocked.isEmpty()))) {
+    public List<EventRow> read(Set<AggregateKey> blocked, int mostRows, long mostBytes, long fetchLimit)
+            throws SQLException {
+        try (PreparedStatement read = connection.prepareStatement(
+                table.rewriteOutbox(BatchQuery.sql(columns, ofShard, !blocked.isEmpty(), fetchLimit)))) {
             int parameter = 0;
             read.setInt(++parameter, shard);
             if (!blocked.isEmpty()) {
@@ -88,11 +83,11 @@ public final class ShardRows {
      * @return how many were marked; none when the shard's last number is not the one before
      */
     public int mark(BatchNote note) throws SQLException {
-        try (PreparedStatement mark = connection.prepareStatement("""
+        try (PreparedStatement mark = connection.prepareStatement(table.rewriteOutbox("""
                 WITH next AS (
                     UPDATE public.outbox_shard SET batch = ? WHERE shard = ? AND batch = ? RETURNING shard)
                 UPDATE public.outbox SET published_at = clock_timestamp()
-                WHERE %s AND seq = ANY (?) AND EXISTS (SELECT FROM next)""".formatted(ofShard))) {
+                WHERE %s AND seq = ANY (?) AND EXISTS (SELECT FROM next)""".formatted(ofShard)))) {
             mark.setLong(1, note.number());
             mark.setInt(2, shard);
             mark.setLong(3, note.number() - 1);
@@ -104,8 +99,8 @@ public final class ShardRows {
 
     /** The ids of those events of a batch that are not marked, in the order of their seqs. */
     public List<String> unmarked(BatchNote note) throws SQLException {
-        try (PreparedStatement unmarked = connection.prepareStatement(
-                "SELECT id::text FROM public.outbox WHERE %s AND seq = ANY (?) ORDER BY seq".formatted(ofShard))) {
+        try (PreparedStatement unmarked = connection.prepareStatement(table.rewriteOutbox(
+                "SELECT id::text FROM public.outbox WHERE %s AND seq = ANY (?) ORDER BY seq".formatted(ofShard)))) {
             unmarked.setInt(1, shard);
             unmarked.setArray(2, numbers(note.seqs()));
             List<String> ids = new ArrayList<>();
@@ -120,8 +115,8 @@ public final class ShardRows {
 
     /** Publishing these failed once more. */
     public void countAttempt(List<Long> seqs) throws SQLException {
-        try (PreparedStatement count = connection.prepareStatement(
-                "UPDATE public.outbox SET attempts = attempts + 1 WHERE %s AND seq = ANY (?)".formatted(ofShard))) {
+        try (PreparedStatement count = connection.prepareStatement(table.rewriteOutbox(
+                "UPDATE public.outbox SET attempts = attempts + 1 WHERE %s AND seq = ANY (?)".formatted(ofShard)))) {
             count.setInt(1, shard);
             count.setArray(2, numbers(seqs));
             count.executeUpdate();
@@ -130,8 +125,8 @@ public final class ShardRows {
 
     /** When the first unpublished event was written; empty when all are published. */
     public Optional<Instant> oldest() throws SQLException {
-        try (PreparedStatement oldest = connection.prepareStatement(
-                "SELECT created_at FROM public.outbox WHERE %s ORDER BY seq LIMIT 1".formatted(ofShard))) {
+        try (PreparedStatement oldest = connection.prepareStatement(table.rewriteOutbox(
+                "SELECT created_at FROM public.outbox WHERE %s ORDER BY seq LIMIT 1".formatted(ofShard)))) {
             oldest.setInt(1, shard);
             try (ResultSet row = oldest.executeQuery()) {
                 return row.next()
@@ -141,45 +136,27 @@ public final class ShardRows {
         }
     }
 
-    private String query(boolean withBlocked) {
-        String results =
-                IntStream.range(0, columns.size()).mapToObj(i -> ", c" + i).collect(Collectors.joining());
-        String selected = IntStream.range(0, columns.size())
-                .mapToObj(i -> ", " + quoted(columns.get(i).name()) + " AS c" + i)
-                .collect(Collectors.joining());
-        String bytes = columns.stream()
-                .map(column -> BYTES.formatted(quoted(column.name())))
-                .collect(Collectors.joining(" + "));
-        String without = withBlocked
-                ? " AND (coalesce(aggregate_type, ''), coalesce(aggregate_id, ''))"
-                        + " NOT IN (SELECT * FROM unnest(?::text[], ?::text[]))"
-                : "";
-        return """
-                SELECT seq, event, of_type, of_id, attempts, created_at%s FROM (
-                    SELECT *, sum(bytes) OVER (ORDER BY seq) - bytes AS bytes_before FROM (
-                        SELECT seq, id::text AS event, aggregate_type AS of_type, aggregate_id AS of_id, attempts,
-                            created_at, %s AS bytes%s
-                        FROM public.outbox WHERE %s%s ORDER BY seq LIMIT ?) AS next) AS counted
-                WHERE bytes_before < ? ORDER BY seq""".formatted(results, bytes, selected, ofShard, without);
-    }
-
     /** The driver gives bytes as text, too, and what it makes of them would be published. */
     private void requireSameTypes(ResultSetMetaData found) throws SQLException {
         for (int i = 0; i < columns.size(); i++) {
             OutboxColumn column = columns.get(i);
-            String type = found.getColumnTypeName(FIRST_COLUMN + i);
+            String type = found.getColumnTypeName(BatchQuery.FIRST_COLUMN + 2 * i);
             if (!ColumnType.named(type).equals(Optional.of(column.type()))) {
-                throw new SQLException("Column " + column.name() + " of public.outbox is of type " + type
-                        + " now, and was not when its shard was begun");
+                throw new SQLException("Column " + column.name() + " of " + table + " changed its type to " + type);
             }
         }
     }
 
     private EventRow event(ResultSet row) throws SQLException {
         List<@Nullable Object> values = new ArrayList<>(columns.size());
-        int column = FIRST_COLUMN;
+        Map<String, Long> unfetched = new HashMap<>();
+        int column = BatchQuery.FIRST_COLUMN;
         for (OutboxColumn each : columns) {
             values.add(each.type().read(row, column++));
+            long size = row.getLong(column++);
+            if (size > 0) {
+                unfetched.put(each.name(), size);
+            }
         }
         return new EventRow(
                 row.getLong(1),
@@ -187,7 +164,8 @@ public final class ShardRows {
                 new AggregateKey(row.getString(3), row.getString(4)),
                 row.getInt(5),
                 row.getObject(6, OffsetDateTime.class).toInstant(),
-                values);
+                values,
+                unfetched);
     }
 
     /** NULL and empty wait together: neither is in a table that has its checks. */
@@ -204,9 +182,5 @@ public final class ShardRows {
 
     private Array numbers(List<Long> seqs) throws SQLException {
         return connection.createArrayOf("int8", seqs.toArray());
-    }
-
-    private static String quoted(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
     }
 }

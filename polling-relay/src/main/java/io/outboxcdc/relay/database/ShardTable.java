@@ -1,5 +1,7 @@
 package io.outboxcdc.relay.database;
 
+import io.outboxcdc.sql.TableName;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -18,30 +20,33 @@ import java.util.Set;
 public final class ShardTable {
 
     private final Connection connection;
+    private final TableName table;
     private final String instance;
     private final Duration lease;
 
     /** For one instance, over a connection in auto-commit mode. */
-    public ShardTable(Connection connection, String instance, Duration lease) {
+    public ShardTable(Connection connection, TableName table, String instance, Duration lease) {
         this.connection = connection;
+        this.table = table;
         this.instance = instance;
         this.lease = lease;
     }
 
     /** Says that this instance is alive, and returns all that are. */
     public Set<String> join() throws SQLException {
-        try (PreparedStatement join = connection.prepareStatement("""
+        try (PreparedStatement join = connection.prepareStatement(table.rewriteOutbox("""
                 INSERT INTO public.outbox_relay (instance, alive_until)
                 VALUES (?, clock_timestamp() + ? * interval '1 millisecond')
-                ON CONFLICT (instance) DO UPDATE SET alive_until = excluded.alive_until""")) {
+                ON CONFLICT (instance) DO UPDATE SET alive_until = excluded.alive_until"""))) {
             join.setString(1, instance);
             join.setLong(2, lease.toMillis());
             join.executeUpdate();
         }
         Set<String> alive = new HashSet<>();
-        try (PreparedStatement others = connection.prepareStatement("""
+        try (PreparedStatement others =
+                connection.prepareStatement(table.rewriteOutbox("""
                 WITH gone AS (DELETE FROM public.outbox_relay WHERE %1$s RETURNING instance)
-                SELECT instance FROM public.outbox_relay WHERE instance NOT IN (SELECT instance FROM gone)""".formatted(isOver("alive_until")))) {
+                SELECT instance FROM public.outbox_relay WHERE instance NOT IN (SELECT instance FROM gone)""".formatted(isOver("alive_until"))))) {
             others.setLong(1, lease.toMillis());
             try (ResultSet row = others.executeQuery()) {
                 while (row.next()) {
@@ -54,9 +59,9 @@ public final class ShardTable {
 
     /** Prolongs the leases of this instance and returns them. */
     public Set<Lease> renew() throws SQLException {
-        try (PreparedStatement renew = connection.prepareStatement("""
+        try (PreparedStatement renew = connection.prepareStatement(table.rewriteOutbox("""
                 UPDATE public.outbox_shard SET leased_until = clock_timestamp() + ? * interval '1 millisecond'
-                WHERE owner = ? RETURNING shard, epoch""")) {
+                WHERE owner = ? RETURNING shard, epoch"""))) {
             renew.setLong(1, lease.toMillis());
             renew.setString(2, instance);
             return new HashSet<>(leases(renew));
@@ -65,13 +70,14 @@ public final class ShardTable {
 
     /** Takes shards that nobody has a lease on. */
     public List<Lease> claim(int most) throws SQLException {
-        try (PreparedStatement claim = connection.prepareStatement("""
+        try (PreparedStatement claim =
+                connection.prepareStatement(table.rewriteOutbox("""
                 UPDATE public.outbox_shard SET owner = ?, epoch = epoch + 1,
                     leased_until = clock_timestamp() + ? * interval '1 millisecond'
                 WHERE shard IN (SELECT shard FROM public.outbox_shard
                     WHERE owner IS NULL OR %s
                     ORDER BY shard LIMIT ? FOR UPDATE SKIP LOCKED)
-                RETURNING shard, epoch""".formatted(isOver("leased_until")))) {
+                RETURNING shard, epoch""".formatted(isOver("leased_until"))))) {
             claim.setString(1, instance);
             claim.setLong(2, lease.toMillis());
             claim.setLong(3, lease.toMillis());
@@ -88,9 +94,9 @@ public final class ShardTable {
     }
 
     /** Gives a shard back, unless somebody else has it by now. */
-    public static void release(Connection connection, Lease lease) throws SQLException {
-        try (PreparedStatement release = connection.prepareStatement("""
-                UPDATE public.outbox_shard SET owner = NULL, leased_until = NULL WHERE shard = ? AND epoch = ?""")) {
+    public static void release(Connection connection, TableName table, Lease lease) throws SQLException {
+        try (PreparedStatement release = connection.prepareStatement(table.rewriteOutbox("""
+                UPDATE public.outbox_shard SET owner = NULL, leased_until = NULL WHERE shard = ? AND epoch = ?"""))) {
             release.setInt(1, lease.shard());
             release.setLong(2, lease.epoch());
             release.executeUpdate();
@@ -99,17 +105,17 @@ public final class ShardTable {
 
     /** This instance ends. */
     public void leave() throws SQLException {
-        try (PreparedStatement leave =
-                connection.prepareStatement("DELETE FROM public.outbox_relay WHERE instance = ?")) {
+        try (PreparedStatement leave = connection.prepareStatement(
+                table.rewriteOutbox("DELETE FROM public.outbox_relay WHERE instance = ?"))) {
             leave.setString(1, instance);
             leave.executeUpdate();
         }
     }
 
     /** The number of the last batch whose rows are marked; empty when the lease is over. */
-    public static OptionalLong batch(Connection connection, Lease lease) throws SQLException {
-        try (PreparedStatement batch =
-                connection.prepareStatement("SELECT batch FROM public.outbox_shard WHERE shard = ? AND epoch = ?")) {
+    public static OptionalLong batch(Connection connection, TableName table, Lease lease) throws SQLException {
+        try (PreparedStatement batch = connection.prepareStatement(
+                table.rewriteOutbox("SELECT batch FROM public.outbox_shard WHERE shard = ? AND epoch = ?"))) {
             batch.setInt(1, lease.shard());
             batch.setLong(2, lease.epoch());
             try (ResultSet row = batch.executeQuery()) {

@@ -1,5 +1,7 @@
 package io.outboxcdc.relay.database;
 
+import io.outboxcdc.sql.TableName;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -15,12 +17,14 @@ import java.time.Duration;
 public final class Sleep {
 
     private final Connection connection;
+    private final TableName table;
     private final int shard;
     private boolean asleep;
 
     /** Awake. The connection is to be the shard's own, in auto-commit mode: the lock ends with it. */
-    public Sleep(Connection connection, int shard) {
+    public Sleep(Connection connection, TableName table, int shard) {
         this.connection = connection;
+        this.table = table;
         this.shard = shard;
     }
 
@@ -57,7 +61,7 @@ public final class Sleep {
     }
 
     private boolean ask(String question) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(question)) {
+        try (PreparedStatement statement = connection.prepareStatement(table.rewriteOutbox(question))) {
             statement.setInt(1, shard);
             try (ResultSet row = statement.executeQuery()) {
                 return row.next() && row.getBoolean(1);

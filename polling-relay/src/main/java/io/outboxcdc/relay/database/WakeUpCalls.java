@@ -38,12 +38,12 @@ public final class WakeUpCalls implements Runnable, AutoCloseable {
         while (!closed) {
             try (Connection connection = database.connect();
                     Statement statement = connection.createStatement()) {
-                statement.execute("LISTEN outbox");
+                statement.execute("LISTEN " + BatchQuery.quoted(database.table().table()));
                 // What came while nobody listened.
                 wake.run();
                 listen(connection.unwrap(PGConnection.class));
             } catch (SQLException e) {
-                LOG.warn("Nobody listens for new events, they are polled for: {}", e.getMessage());
+                LOG.warn("Cannot listen for notifications; falling back to polling: {}", e.getMessage());
                 pause();
             }
         }

@@ -20,9 +20,10 @@ import java.util.Map;
 public final class EventRecords {
 
     /** The header that the router gives to dead letters. */
-    private static final String DEAD_LETTER_HEADER = "outbox.error.reason";
+    static final String DEAD_LETTER_HEADER = "outbox.error.reason";
 
     private final ChangeRecords changes;
+    private final OversizedRows oversized;
     private final OutboxRouter<SourceRecord> router = new OutboxRouter<>();
     private final OutboxConverter keys = new OutboxConverter();
     private final OutboxConverter values = new OutboxConverter();
@@ -39,6 +40,12 @@ public final class EventRecords {
         router.configure(options);
         keys.configure(Map.of(), true);
         values.configure(Map.of(), false);
+        oversized = new OversizedRows(changes.columns(), options);
+    }
+
+    /** A value with more bytes than this makes its row a dead letter, and need not be fetched. */
+    public long fetchLimit() {
+        return oversized.fetchLimit();
     }
 
     /**
@@ -47,6 +54,9 @@ public final class EventRecords {
      * @throws RuntimeException if the router refuses the row and is told not to make dead letters
      */
     public ProducerRecord<byte[], byte[]> of(EventRow row, Instant now) {
+        if (!row.unfetched().isEmpty()) {
+            return oversized.deadLetter(row, now);
+        }
         SourceRecord routed = router.apply(changes.of(row, now));
         if (routed == null) {
             throw new IllegalStateException("The router dropped the row " + row.id() + ", which is an INSERT.");

@@ -11,14 +11,14 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * What the relay shows: its metrics and its health.
  *
- * @param ready whether the database answered last
+ * @param readinessProblem empty when the relay is ready
  */
-public record Pages(Counts counts, BooleanSupplier ready) implements ReadOnlyServer.Site {
+public record Pages(Counts counts, Supplier<String> readinessProblem) implements ReadOnlyServer.Site {
 
     @Override
     public Answer at(String path, @Nullable String accept) {
@@ -30,7 +30,7 @@ public record Pages(Counts counts, BooleanSupplier ready) implements ReadOnlySer
                                 .toList()),
                         accept);
             case "/health/live" -> Answer.health("live", "");
-            case "/health/ready" -> Answer.health("ready", ready.getAsBoolean() ? "" : "the database does not answer");
+            case "/health/ready" -> Answer.health("ready", readinessProblem.get());
             default -> Answer.notFound();
         };
     }

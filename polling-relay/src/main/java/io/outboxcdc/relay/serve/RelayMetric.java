@@ -9,7 +9,7 @@ public enum RelayMetric {
     BATCHES(Kind.COUNTER, "Transactions that were committed"),
     FAILED_ATTEMPTS(Kind.COUNTER, "Events that Kafka or the router did not take, each time they were tried"),
     RECOVERED(Kind.COUNTER, "Events of a predecessor that were published and not yet marked"),
-    INTERRUPTIONS(Kind.COUNTER, "Times that a shard was begun anew, because database or Kafka failed"),
+    INTERRUPTIONS(Kind.COUNTER, "Shard restarts after a database or Kafka failure"),
     REMOVED(Kind.COUNTER, "Published events that were removed from the table"),
     SHARDS(Kind.GAUGE, "Shards that this instance has"),
     BLOCKED_AGGREGATES(Kind.GAUGE, "Aggregates of these shards that wait behind an event that failed"),

@@ -75,7 +75,7 @@ final class ShardSession implements AutoCloseable {
         this.records = RelayContext.records(
                 context.configuration(), layout, context.configuration().router());
         this.publication = publication;
-        this.sleep = new Sleep(connection, shard);
+        this.sleep = new Sleep(connection, context.table(), shard);
     }
 
     /**
@@ -88,7 +88,7 @@ final class ShardSession implements AutoCloseable {
             throws SQLException {
         Connection connection = context.configuration().database().connect();
         try {
-            if (ShardTable.batch(connection, lease).isEmpty()) {
+            if (ShardTable.batch(connection, context.table(), lease).isEmpty()) {
                 connection.close();
                 return Optional.empty();
             }
@@ -110,7 +110,7 @@ final class ShardSession implements AutoCloseable {
         Publication publication = new Publication(configuration.kafka(), configuration.name(), lease.shard(), position);
         try {
             ShardSession session = new ShardSession(context, lease.shard(), blocked, connection, layout, publication);
-            OptionalLong marked = ShardTable.batch(connection, lease);
+            OptionalLong marked = ShardTable.batch(connection, context.table(), lease);
             if (marked.isEmpty()) {
                 session.close();
                 return Optional.empty();
@@ -129,7 +129,7 @@ final class ShardSession implements AutoCloseable {
     private static OutboxLayout layout(RelayContext context, Connection connection) throws SQLException {
         List<String> problems = new ArrayList<>();
         OutboxLayout layout = OutboxLayout.read(
-                        connection, context.configuration().columns(), problems)
+                        connection, context.table(), context.configuration().columns(), problems)
                 .orElseThrow(() -> new SQLException("The outbox was altered: " + String.join("; ", problems)));
         if (layout.shards() != context.layout().shards()) {
             throw new SQLException("The outbox has other shards than when this instance was started");
@@ -156,7 +156,7 @@ final class ShardSession implements AutoCloseable {
                 return;
             }
         }
-        if (!ShardTable.batch(connection, lease).equals(OptionalLong.of(number))) {
+        if (!ShardTable.batch(connection, context.table(), lease).equals(OptionalLong.of(number))) {
             // Published with this number again, what comes next would look as if it were marked.
             throw new SQLException("The session before has marked its last batch just now");
         }
@@ -178,7 +178,7 @@ final class ShardSession implements AutoCloseable {
     int publishNext() throws SQLException {
         Configuration.Batches most = context.configuration().batches();
         Instant now = context.clock().instant();
-        List<EventRow> next = rows.read(blocked.at(now), most.mostRows(), most.mostBytes());
+        List<EventRow> next = rows.read(blocked.at(now), most.mostRows(), most.mostBytes(), records.fetchLimit());
         if (next.isEmpty()) {
             return 0;
         }

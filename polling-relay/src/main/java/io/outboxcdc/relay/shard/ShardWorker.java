@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Publishes the events of one shard until it is stopped or its lease is over. */
 final class ShardWorker implements Runnable {
@@ -34,6 +35,7 @@ final class ShardWorker implements Runnable {
     private final Thread thread;
     private volatile boolean stopped;
     private volatile int blockedAggregates;
+    private final AtomicInteger failuresWithoutProgress = new AtomicInteger();
 
     private ShardWorker(RelayContext context, Lease lease) {
         Configuration.Pauses pauses = context.configuration().pauses();
@@ -55,6 +57,11 @@ final class ShardWorker implements Runnable {
 
     int blockedAggregates() {
         return blockedAggregates;
+    }
+
+    /** One failure is routine, for example during a broker restart. */
+    boolean isFailing() {
+        return failuresWithoutProgress.get() > 1;
     }
 
     boolean isAlive() {
@@ -95,16 +102,17 @@ final class ShardWorker implements Runnable {
                         return;
                     }
                     publish(session.get());
-                } catch (SQLException | RuntimeException e) {
+                } catch (SQLException | RuntimeException | OutOfMemoryError e) {
                     if (stopped) {
                         return;
                     }
+                    failuresWithoutProgress.incrementAndGet();
                     boolean lasted =
                             System.nanoTime() - begin > AFTER_FAILURE.longest().toNanos();
                     failures = lasted ? 1 : failures + 1;
                     context.counts().add(RelayMetric.INTERRUPTIONS, 1);
                     context.topics().forget();
-                    LOG.warn("Shard {} is begun anew: {}", lease.shard(), e.toString());
+                    LOG.warn("Shard {} failed and restarts: {}", lease.shard(), e.toString());
                     Thread.sleep(AFTER_FAILURE.after(failures).toMillis());
                 }
             }
@@ -146,6 +154,7 @@ final class ShardWorker implements Runnable {
             // Before the read: a call that comes during it is for what it may not have seen.
             calls.drainPermits();
             int found = session.publishNext();
+            failuresWithoutProgress.set(0);
             blockedAggregates = session.blockedAggregates();
             if (found > 0) {
                 pace.busy();
@@ -182,7 +191,7 @@ final class ShardWorker implements Runnable {
         // A thread that was interrupted could not connect.
         boolean interrupted = Thread.interrupted();
         try (Connection connection = context.configuration().database().connect()) {
-            ShardTable.release(connection, lease);
+            ShardTable.release(connection, context.table(), lease);
         } catch (SQLException e) {
             LOG.warn(
                     "Shard {} is not given back, others take it when the lease is over: {}",

@@ -52,7 +52,8 @@ public final class Shards implements AutoCloseable {
         try {
             Connection current = connection();
             requireSameShards(current);
-            share(new ShardTable(current, instance, context.configuration().lease()));
+            share(new ShardTable(
+                    current, context.table(), instance, context.configuration().lease()));
             tellWhoPublishes(current);
             answering = true;
         } catch (SQLException | RuntimeException | OutOfMemoryError e) {
@@ -62,9 +63,17 @@ public final class Shards implements AutoCloseable {
         }
     }
 
-    /** Whether the database answered last. */
-    public boolean isAnswering() {
-        return answering;
+    /** Why this instance is not ready; empty when it is. */
+    public String readinessProblem() {
+        if (!answering) {
+            return "the database does not answer";
+        }
+        List<Integer> failing = workers.values().stream()
+                .filter(ShardWorker::isFailing)
+                .map(worker -> worker.lease().shard())
+                .sorted()
+                .toList();
+        return failing.isEmpty() ? "" : "shards " + failing + " keep failing; see the relay's log for the cause";
     }
 
     /** There may be something to publish. */
@@ -99,7 +108,7 @@ public final class Shards implements AutoCloseable {
 
     /** Events are in other shards then, which other instances have. */
     private void requireSameShards(Connection current) throws SQLException {
-        int shards = OutboxLayout.countShards(current);
+        int shards = OutboxLayout.countShards(current, context.table());
         if (shards != context.layout().shards()) {
             workers.values().forEach(ShardWorker::stop);
             throw new IllegalStateException("the outbox has " + shards + " shards, and had "
@@ -113,7 +122,7 @@ public final class Shards implements AutoCloseable {
         Set<Lease> worked = workers.values().stream().map(ShardWorker::lease).collect(Collectors.toSet());
         for (Lease lease : leases) {
             if (!worked.contains(lease)) {
-                ShardTable.release(connection(), lease);
+                ShardTable.release(connection(), context.table(), lease);
             }
         }
     }
@@ -149,7 +158,7 @@ public final class Shards implements AutoCloseable {
     }
 
     private void tellWhoPublishes(Connection current) throws SQLException {
-        boolean now = OutboxLayout.isTakenOver(current);
+        boolean now = OutboxLayout.isTakenOver(current, context.table());
         if (now != takenOver) {
             takenOver = now;
             LOG.info(
@@ -189,7 +198,12 @@ public final class Shards implements AutoCloseable {
             for (ShardWorker worker : workers.values()) {
                 worker.join(STOP);
             }
-            new ShardTable(connection(), instance, context.configuration().lease()).leave();
+            new ShardTable(
+                            connection(),
+                            context.table(),
+                            instance,
+                            context.configuration().lease())
+                    .leave();
         } catch (SQLException e) {
             LOG.warn("Others notice the end of this instance when its lease is over: {}", e.toString());
         } catch (InterruptedException e) {

@@ -9,6 +9,7 @@ import net.jqwik.api.Provide;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -69,8 +70,8 @@ class BatchNotePropertyTest {
 
     private static List<EventRow> rows(List<Long> seqs) {
         return seqs.stream()
-                .map(seq ->
-                        new EventRow(seq, Long.toString(seq), new AggregateKey("t", "a"), 0, Instant.EPOCH, List.of()))
+                .map(seq -> new EventRow(
+                        seq, Long.toString(seq), new AggregateKey("t", "a"), 0, Instant.EPOCH, List.of(), Map.of()))
                 .toList();
     }
 }

@@ -1,0 +1,88 @@
+package io.outboxcdc.relay.publish;
+
+import io.outboxcdc.relay.change.OutboxColumn;
+import io.outboxcdc.relay.core.EventRow;
+import io.outboxcdc.router.internal.json.JsonText;
+import io.outboxcdc.router.internal.route.DeadLetterReason;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.connect.errors.DataException;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+/** Dead letters, in the router's format, for rows that the router never sees because they are too large to fetch. */
+final class OversizedRows {
+
+    /** Values up to this size are fetched, so that the router decides about everything near its limit. */
+    private static final long MIN_FETCH_LIMIT = 4L * 1024 * 1024;
+
+    /** Omitting a shorter value would not make the dead letter smaller. */
+    private static final int ALWAYS_KEPT_BYTES = 64;
+
+    private final List<OutboxColumn> columns;
+    private final String topic;
+    private final String keyColumn;
+    private final long maxRecordBytes;
+    private final boolean fails;
+
+    OversizedRows(List<OutboxColumn> columns, Map<String, String> router) {
+        this.columns = columns;
+        this.topic = requireNonNull(router.get("dead.letter.topic")).strip();
+        this.keyColumn =
+                router.getOrDefault("table.field.event.key", "aggregate_id").strip();
+        this.maxRecordBytes =
+                Long.parseLong(requireNonNull(router.get("max.record.bytes")).strip());
+        this.fails = router.getOrDefault("on.invalid.event", "").strip().equalsIgnoreCase("fail");
+    }
+
+    long fetchLimit() {
+        return Math.max(MIN_FETCH_LIMIT, 2 * maxRecordBytes);
+    }
+
+    ProducerRecord<byte[], byte[]> deadLetter(EventRow row, Instant now) {
+        DeadLetterReason reason = DeadLetterReason.RECORD_TOO_LARGE;
+        Map.Entry<String, Long> largest = Collections.max(row.unfetched().entrySet(), Map.Entry.comparingByValue());
+        String message = reason + ": row " + row.id() + ", column " + largest.getKey() + ": the value has "
+                + largest.getValue() + " bytes and max.record.bytes is " + maxRecordBytes + ". " + reason.remedy;
+        if (fails) {
+            throw new DataException(message);
+        }
+        Map<String, @Nullable Object> members = members(row);
+        Object key = members.get(keyColumn);
+        ProducerRecord<byte[], byte[]> letter = new ProducerRecord<>(
+                topic, null, now.toEpochMilli(), key == null ? null : bytes(key), bytes(JsonText.of(members)));
+        letter.headers()
+                .add("id", bytes(row.id()))
+                .add(EventRecords.DEAD_LETTER_HEADER, bytes(reason))
+                .add("outbox.error.message", bytes(message))
+                .add("outbox.error.column", bytes(largest.getKey()));
+        return letter;
+    }
+
+    private Map<String, @Nullable Object> members(EventRow row) {
+        long bytesPerColumn = Math.max(ALWAYS_KEPT_BYTES, maxRecordBytes / 2 / columns.size());
+        Map<String, @Nullable Object> members = new LinkedHashMap<>();
+        for (int i = 0; i < columns.size(); i++) {
+            String name = columns.get(i).name();
+            Object value = row.values().get(i);
+            long size = value == null ? row.unfetched().getOrDefault(name, 0L) : bytes(value).length;
+            boolean fits = size <= bytesPerColumn && bytes(JsonText.of(value)).length <= bytesPerColumn;
+            members.put(name, fits ? value : null);
+            if (!fits) {
+                members.put(name + "_omitted_bytes", size);
+            }
+        }
+        return members;
+    }
+
+    private static byte[] bytes(Object value) {
+        return value instanceof byte[] binary ? binary : value.toString().getBytes(UTF_8);
+    }
+}
