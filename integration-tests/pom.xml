@@ -18,6 +18,33 @@
   </properties>
 
   <dependencies>
+    <!-- For the build order: tests read what these two leave in target folders. -->
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-cdc</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>smt-outbox-router-plugin</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.outboxcdc</groupId>
       <artifactId>outboxctl</artifactId>

@@ -7,15 +7,24 @@ ARG JAVA_IMAGE=eclipse-temurin:21-jre
 FROM ${JAVA_IMAGE} AS layers
 COPY cli/target/lib/ /all/
 COPY cli/target/outboxctl.jar /layers/own/opt/outbox/app/
-COPY monitoring/target/log/ /layers/own/opt/outbox/log/
+COPY monitoring/target/lib/ /monitor/
+COPY connector-configs/*.json /layers/own/opt/outbox/connector-configs/
+COPY sql/ /layers/own/opt/outbox/sql/
 COPY monitoring/src/main/docker/ /layers/own/opt/outbox/bin/
+# The monitor's class path is a folder of its own jars only, linked where outboxctl has the same ones.
 # One time for all files, so that two builds of one commit give the same layers.
 RUN set -eu; \
     cd /all; \
-    mkdir -p /layers/libraries/opt/outbox/lib /layers/own/opt/outbox/quiet /layers/state/var/lib/slot-monitor; \
-    mv slf4j-nop-*.jar /layers/own/opt/outbox/quiet; \
+    mkdir -p /layers/libraries/opt/outbox/lib /layers/own/opt/outbox/monitor /layers/state/var/lib/slot-monitor; \
     mv local-stack-*.jar outbox-*.jar slot-monitor-*.jar smt-outbox-router-*.jar /layers/own/opt/outbox/app; \
     mv ./* /layers/libraries/opt/outbox/lib; \
+    cd /layers/own/opt/outbox/monitor; \
+    ln -s ../app/slot-monitor-*.jar .; \
+    for jar in $(ls /monitor); do \
+      if [ -e "../app/$jar" ]; then ln -s "../app/$jar" .; \
+      elif [ -e "/layers/libraries/opt/outbox/lib/$jar" ]; then ln -s "../lib/$jar" .; \
+      else cp "/monitor/$jar" .; fi; \
+    done; \
     chown 10001:10001 /layers/state/var/lib/slot-monitor; \
     find /layers -exec touch -h -d 2026-11-30T00:00:00Z {} +
 

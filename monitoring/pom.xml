@@ -13,6 +13,7 @@
   <description>Watches the replication slots of outboxes, and says why WAL is held and until when that goes well.</description>
 
   <properties>
+    <program.skip>false</program.skip>
     <sbom.skip>false</sbom.skip>
   </properties>
 
@@ -131,24 +132,6 @@
       </resource>
     </resources>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The container image has its jars one by one, and outboxctl beside the monitor, which logs nothing. -->
-            <id>log-of-the-image</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeArtifactIds>slf4j-simple</includeArtifactIds>
-              <outputDirectory>${project.build.directory}/log</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>

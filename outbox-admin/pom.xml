@@ -12,6 +12,10 @@
   <name>Outbox CDC: admin</name>
   <description>Reads a pipeline's state from PostgreSQL, Kafka Connect and Kafka, and checks it.</description>
 
+  <properties>
+    <library.skip>false</library.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.outboxcdc</groupId>

@@ -12,6 +12,10 @@
   <name>Outbox CDC: client</name>
   <description>For both ends of the pipeline: the writer, the inbox, the ledger that proves what arrived.</description>
 
+  <properties>
+    <library.skip>false</library.skip>
+  </properties>
+
   <!-- An application gets the first three. The optional ones are used when it has them. -->
   <dependencies>
     <dependency>

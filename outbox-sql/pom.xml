@@ -12,6 +12,10 @@
   <name>Outbox CDC: SQL</name>
   <description>The installation scripts, rendered with a pipeline's names and applied over JDBC.</description>
 
+  <properties>
+    <library.skip>false</library.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -13,6 +13,7 @@
   <description>Publishes the events of an outbox by reading the table, where logical replication cannot be had.</description>
 
   <properties>
+    <program.skip>false</program.skip>
     <sbom.skip>false</sbom.skip>
   </properties>
 

@@ -12,6 +12,10 @@
   <name>Outbox CDC: service</name>
   <description>What the slot monitor and the polling relay have in common: one configuration file, and what they serve.</description>
 
+  <properties>
+    <library.skip>false</library.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.prometheus</groupId>

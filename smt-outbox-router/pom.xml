@@ -13,6 +13,7 @@
   <description>The Kafka Connect transform, converter and connector class, and the plugin archive that holds them beside Debezium's connector.</description>
 
   <properties>
+    <library.skip>false</library.skip>
     <!-- Of each version its own, so that jars of two never meet in an archive. -->
     <debezium.unpacked>${project.build.directory}/debezium/${debezium.version}</debezium.unpacked>
     <debezium.folder>${debezium.unpacked}/debezium-connector-postgres</debezium.folder>

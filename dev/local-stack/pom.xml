@@ -13,6 +13,12 @@
   <name>Outbox CDC: local stack</name>
   <description>Starts PostgreSQL, Kafka and Kafka Connect as child processes.</description>
 
+  <properties>
+    <library.skip>false</library.skip>
+    <!-- The parent's profiles choose the PostgreSQL binaries for the user's platform. -->
+    <flatten.skip>true</flatten.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.outboxcdc</groupId>

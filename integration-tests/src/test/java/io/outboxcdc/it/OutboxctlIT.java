@@ -227,7 +227,7 @@ class OutboxctlIT {
     @Test
     void anOldJavaIsNamedWithItsRemedy(@TempDir Path folder) throws Exception {
         Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
-        Files.writeString(java, "#!/bin/sh\necho '    java.specification.version = 1.8' >&2\n");
+        Files.writeString(java, "#!/bin/sh\necho 'openjdk full version \"1.8.0_402-b06\"' >&2\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
 
         Outboxctl demo = Outboxctl.startWith(Map.of("JAVA_HOME", folder.toString()), "demo");

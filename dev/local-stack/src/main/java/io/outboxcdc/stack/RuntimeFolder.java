@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the build has laid out for the child processes, beneath the project's root. */
+/** What the build has laid out for the child processes, in a checkout or in an unpacked release archive. */
 record RuntimeFolder(Path home) {
 
     /**
@@ -30,12 +30,12 @@ record RuntimeFolder(Path home) {
 
     /** The class path of a broker: that of another Kafka than the worker's. */
     Path kafka() {
-        return home.resolve("dev/local-broker/target/kafka");
+        return home.resolve(isInstalled() ? "lib/kafka.classpath" : "dev/local-broker/target/kafka");
     }
 
     /** The class path of a worker, without its plugins. */
     Path connect() {
-        return runtime().resolve("connect");
+        return isInstalled() ? home.resolve("lib/connect.classpath") : runtime().resolve("connect");
     }
 
     Path plugins() {
@@ -54,9 +54,11 @@ record RuntimeFolder(Path home) {
         return runtime().resolve("class-archives");
     }
 
-    /** The jars of a class path, in an order that does not change. */
+    /** The jars in a folder, or those that a file names beside it, in a stable order. */
     static List<Path> jars(Path classPath) {
-        try (Stream<Path> files = Files.list(classPath)) {
+        try (Stream<Path> files = Files.isDirectory(classPath)
+                ? Files.list(classPath)
+                : Files.readAllLines(classPath).stream().map(classPath::resolveSibling)) {
             return files.filter(file -> file.toString().endsWith(".jar"))
                     .sorted()
                     .toList();
@@ -66,6 +68,10 @@ record RuntimeFolder(Path home) {
     }
 
     private Path runtime() {
-        return home.resolve("dev/local-stack/target/runtime");
+        return home.resolve(isInstalled() ? "stack" : "dev/local-stack/target/runtime");
+    }
+
+    private boolean isInstalled() {
+        return Files.exists(home.resolve("lib/kafka.classpath"));
     }
 }
