@@ -42,14 +42,15 @@ record TraceContext(Optional<String> parent, Optional<String> state, Optional<St
 
     static TraceContext of(@Nullable String parent, @Nullable String state, @Nullable String baggage) {
         boolean parentValid = parent != null && isValidParent(parent);
-        boolean stateValid = state != null && isValidState(state);
-        boolean invalid = (parent != null && !parentValid) || (state != null && !(parentValid && stateValid));
+        boolean stateValid = state != null && isValidState(state) && isHeaderValue(state);
+boolean baggageInvalid = baggage != null && !isHeaderValue(baggage);
+        boolean invalid = baggageInvalid ||  (parent != null && !parentValid) || (state != null && !(parentValid && stateValid));
         return new TraceContext(
                 parentValid ? Optional.ofNullable(parent) : Optional.empty(),
                 parentValid && stateValid && state != null
                         ? cut(state, MAX_STATE_MEMBERS, MAX_STATE_BYTES)
                         : Optional.empty(),
-                baggage == null ? Optional.empty() : cut(baggage, MAX_BAGGAGE_MEMBERS, MAX_BAGGAGE_BYTES),
+                baggage == null || baggageInvalid ? Optional.empty() : cut(baggage, MAX_BAGGAGE_MEMBERS, MAX_BAGGAGE_BYTES),
                 invalid);
     }
 
@@ -93,10 +94,15 @@ record TraceContext(Optional<String> parent, Optional<String> state, Optional<St
                 && parent.charAt(52) == '-'
                 && isHex(parent, 53, PARENT_LENGTH)
                 && (parent.length() == PARENT_LENGTH
-                        || (!parent.startsWith("00") && parent.charAt(PARENT_LENGTH) == '-'));
+                        || (!parent.startsWith("00") && parent.charAt(PARENT_LENGTH) == '-' && isHeaderValue(parent)));
     }
 
-    private static boolean isHex(String text, int from, int to) {
+    /** Consumers copy the trace into HTTP headers, which allow no control character but the tab. */
+private static boolean isHeaderValue(String text) {
+return text.chars().noneMatch(c -> c != '\t' && Character.isISOControl(c));
+}
+
+private static boolean isHex(String text, int from, int to) {
         for (int i = from; i < to; i++) {
             char c = text.charAt(i);
             if (c >= HEX_DIGITS.length || !HEX_DIGITS[c]) {
@@ -117,7 +123,7 @@ record TraceContext(Optional<String> parent, Optional<String> state, Optional<St
 
     private static boolean isValidState(String state) {
         for (String member : state.split(",", -1)) {
-            String trimmed = member.strip();
+            String trimmed = member.trim();
             if (!trimmed.isEmpty() && !STATE_MEMBER.matcher(trimmed).matches()) {
                 return false;
             }

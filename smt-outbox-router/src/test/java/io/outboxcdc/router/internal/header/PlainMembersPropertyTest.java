@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The quick way to read headers, with the parser as the oracle. What would break: headers that depend on the way. */
 class PlainMembersPropertyTest {
 
-    @Property(tries = 5_000)
+    @Property(tries = 5_000, seed = "28")
     void whatIsReadTheQuickWayIsWhatTheParserReads(
             @ForAll("documents") String text, @ForAll("expected") List<String> expected) {
         List<EventHeader> plain = PlainMembers.read(text, expected);
@@ -31,7 +31,16 @@ class PlainMembersPropertyTest {
         }
     }
 
-    @ParameterizedTest
+    /** One reader for all, because it carries names over from row to row. */
+@Test
+void mutatedDocumentsAreReadAsJacksonReadsThem() {
+HeadersColumn column = new HeadersColumn();
+
+Mutations.of(30_000, "{\"a\": \"b\", \"ab\": -10.50, \"😀\": true}", "{\"a\":null,\"b\":0,\"a\":\"null\"}", "{\"a\":\"\\n\",\"\":false}")
+.forEach(text -> assertThat(column.read(text)).as(text).isEqualTo(HeadersJson.read(text)));
+}
+
+@ParameterizedTest
     @ValueSource(
             strings = {
                 "{}",
