@@ -199,13 +199,13 @@ class DifferencesFromDebeziumTest {
                 record -> record.valueSchema().type(),
                 Schema.Type.ARRAY);
         differ(
-                "Number beyond 64 bits, or with digits that a double loses (`1.10`)",
+                "Number beyond 64 bits, or with digits that a double loses (`1.00000000000000000001`)",
                 EXPAND,
-                document("{\"a\": 1.10}"),
+                document("{\"a\": 1.00000000000000000001}"),
                 record -> ((Struct) record.value()).get("a"),
-                1.1,
+                1.0,
                 record -> ((Struct) record.value()).get("a"),
-                new BigDecimal("1.10"));
+                new BigDecimal("1.00000000000000000001"));
         differ(
                 "Array of different number types",
                 EXPAND,

@@ -135,14 +135,17 @@ class ExpansionTest {
 
     @Test
     void aNumberThatNoDoubleHoldsIsADecimalWithAllItsDigits() {
-        Struct value = (Struct) router.route(aRow().with("payload", "{\"price\": 1.10, \"all\": [19.99, 20.00, 5]}"))
+        Struct value = (Struct) router.route(aRow().with(
+                                "payload",
+                                "{\"price\": 12345678901234567.890, \"all\": [12345678901234567.89, 20.00, 5]}"))
                 .value();
 
         assertThat(value.schema().field("price").schema())
                 .isEqualTo(Decimal.builder(2).optional().build());
-        assertThat(value.get("price")).isEqualTo(new BigDecimal("1.10"));
+        assertThat(value.get("price")).isEqualTo(new BigDecimal("12345678901234567.89"));
         assertThat(value.getArray("all"))
-                .isEqualTo(List.of(new BigDecimal("19.99"), new BigDecimal("20.00"), new BigDecimal("5.00")));
+                .isEqualTo(List.of(
+                        new BigDecimal("12345678901234567.89"), new BigDecimal("20.00"), new BigDecimal("5.00")));
     }
 
     /** Written out it is a one and zeros, and their number is bounded. */

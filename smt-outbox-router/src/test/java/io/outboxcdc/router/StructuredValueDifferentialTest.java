@@ -27,7 +27,7 @@ class StructuredValueDifferentialTest {
     private static final String NULLS = "table.json.payload.null.behavior";
     private static final String EMPTY_ARRAYS = "table.json.payload.empty.array.behavior";
 
-    @Property(tries = 1_000)
+    @Property(tries = 1_000, seed = "3")
     void theStockRoutersValuesAreOurs(
             @ForAll("options") Map<String, String> options, @ForAll("documents") String document) {
         OutboxRow row =
@@ -39,6 +39,7 @@ class StructuredValueDifferentialTest {
         assertThat(ours.topic()).isEqualTo(stocks.topic());
         assertThat(ours.valueSchema()).isEqualTo(stocks.valueSchema());
         assertThat(ours.value()).isEqualTo(stocks.value());
+        assertThat(PricesDifferentialTest.json(ours, true)).isEqualTo(PricesDifferentialTest.json(stocks, true));
     }
 
     private static SourceRecord route(EventRouter<SourceRecord> router, Map<String, String> options, OutboxRow row) {
@@ -127,6 +128,7 @@ class StructuredValueDifferentialTest {
     }
 
     private static Arbitrary<String> doubles() {
-        return Arbitraries.of("1.5", "0.1", "19.99", "-2.25", "1.0", "1e3", "1.25e-10", "-0.0");
+        return Arbitraries.of(
+                "1.5", "0.1", "19.99", "19.90", "20.00", "1.50e2", "-2.25", "1.0", "1e3", "1.25e-10", "-0.0");
     }
 }

@@ -77,9 +77,10 @@ final class PlainMembers {
                 at = end + 1;
                 return name;
             }
-            at--; }
-String name = string();
-return name == null || HeaderNames.hasHalfPair(name) ? null : name;
+            at--;
+        }
+        String name = string();
+        return name == null || HeaderNames.hasHalfPair(name) ? null : name;
     }
 
     private boolean value(String name, List<EventHeader> members) {

@@ -43,14 +43,17 @@ record TraceContext(Optional<String> parent, Optional<String> state, Optional<St
     static TraceContext of(@Nullable String parent, @Nullable String state, @Nullable String baggage) {
         boolean parentValid = parent != null && isValidParent(parent);
         boolean stateValid = state != null && isValidState(state) && isHeaderValue(state);
-boolean baggageInvalid = baggage != null && !isHeaderValue(baggage);
-        boolean invalid = baggageInvalid ||  (parent != null && !parentValid) || (state != null && !(parentValid && stateValid));
+        boolean baggageInvalid = baggage != null && !isHeaderValue(baggage);
+        boolean invalid =
+                baggageInvalid || (parent != null && !parentValid) || (state != null && !(parentValid && stateValid));
         return new TraceContext(
                 parentValid ? Optional.ofNullable(parent) : Optional.empty(),
                 parentValid && stateValid && state != null
                         ? cut(state, MAX_STATE_MEMBERS, MAX_STATE_BYTES)
                         : Optional.empty(),
-                baggage == null || baggageInvalid ? Optional.empty() : cut(baggage, MAX_BAGGAGE_MEMBERS, MAX_BAGGAGE_BYTES),
+                baggage == null || baggageInvalid
+                        ? Optional.empty()
+                        : cut(baggage, MAX_BAGGAGE_MEMBERS, MAX_BAGGAGE_BYTES),
                 invalid);
     }
 
@@ -98,11 +101,11 @@ boolean baggageInvalid = baggage != null && !isHeaderValue(baggage);
     }
 
     /** Consumers copy the trace into HTTP headers, which allow no control character but the tab. */
-private static boolean isHeaderValue(String text) {
-return text.chars().noneMatch(c -> c != '\t' && Character.isISOControl(c));
-}
+    private static boolean isHeaderValue(String text) {
+        return text.chars().noneMatch(c -> c != '\t' && Character.isISOControl(c));
+    }
 
-private static boolean isHex(String text, int from, int to) {
+    private static boolean isHex(String text, int from, int to) {
         for (int i = from; i < to; i++) {
             char c = text.charAt(i);
             if (c >= HEX_DIGITS.length || !HEX_DIGITS[c]) {

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 
-/** Reads a JSON document so that no digit of a number and no member is lost. */
+/** Reads a JSON document so that no number is rounded and no member is lost. */
 public final class JsonReader {
 
     /** What comes after, converters above all, walks down documents by calling itself; the stack has to suffice. */
@@ -82,14 +82,9 @@ public final class JsonReader {
         };
     }
 
-    /** Plainly written, without zeros at the end, and with no more digits than any double gives back, which are 15. */
+    /** Without an exponent, and with no more digits than any double gives back, which are 15. */
     private static boolean everyDoubleKeeps(String text) {
-        int point = text.indexOf('.');
-        boolean zeroAtEnd = text.charAt(text.length() - 1) == '0' && point != text.length() - 2;
-        if (point < 0 || zeroAtEnd || text.length() > DIGITS_OF_DOUBLE) {
-            return false;
-        }
-        return text.indexOf('e') < 0 && text.indexOf('E') < 0;
+        return text.length() <= DIGITS_OF_DOUBLE && text.indexOf('e') < 0 && text.indexOf('E') < 0;
     }
 
     private static JsonValue.Members members(JsonParser parser) throws IOException, NotExpressibleException {
@@ -135,8 +130,8 @@ public final class JsonReader {
     }
 
     /**
-     * A double where writing it out gives all the digits back, such as 1.5, 0.1 and 7.0. It does not for 1.10, nor for more
-     * than some sixteen digits.
+     * A double, as in the stock router, if it prints as the same value. Trailing zeros affect neither type nor scale: 19.90 and
+     * 19.99 must have one schema.
      */
     private static Number decimal(String text) {
         if (everyDoubleKeeps(text)) {
@@ -144,12 +139,9 @@ public final class JsonReader {
         }
         BigDecimal exact = new BigDecimal(text);
         double approximately = Double.parseDouble(text);
-        if (Double.isInfinite(approximately)) {
-            return exact;
-        }
-        BigDecimal writtenOut = BigDecimal.valueOf(approximately);
-        return writtenOut.compareTo(exact) == 0 && exact.scale() <= Math.max(writtenOut.scale(), 1)
+        return Double.isFinite(approximately)
+                        && BigDecimal.valueOf(approximately).compareTo(exact) == 0
                 ? (Number) approximately
-                : exact;
+                : exact.stripTrailingZeros();
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A JSON document in memory, as far as no plain class serves: text is a {@link String}, a truth value a {@link Boolean},
  * a number an {@link Integer}, {@link Long}, {@link Double} or {@link java.math.BigDecimal}, whichever is the first that
- * holds all its digits, and JSON's null is null.
+ * holds its exact value, and JSON's null is null.
  */
 sealed interface JsonValue {
 

@@ -6,13 +6,15 @@ import java.util.stream.Stream;
 /** Seeded fuzz input: valid samples with a few characters inserted, deleted, replaced or repeated. */
 final class Mutations {
 
-    private static final String CHARACTERS = "{}[]\":,\\ \t\r\n\f\0-+.=;@/eE019afFgnultrü\u007f\u0085\u2003\ud83d\ude00";
+    private static final String CHARACTERS =
+            "{}[]\":,\\ \t\r\n\f\0-+.=;@/eE019afFgnultrü\u007f\u0085\u2003\ud83d\ude00";
 
     private Mutations() {}
 
     static Stream<String> of(int count, String... samples) {
         Random random = new Random(28);
-        return Stream.generate(() -> mutate(samples[random.nextInt(samples.length)], random)).limit(count);
+        return Stream.generate(() -> mutate(samples[random.nextInt(samples.length)], random))
+                .limit(count);
     }
 
     private static String mutate(String sample, Random random) {

@@ -32,15 +32,19 @@ class PlainMembersPropertyTest {
     }
 
     /** One reader for all, because it carries names over from row to row. */
-@Test
-void mutatedDocumentsAreReadAsJacksonReadsThem() {
-HeadersColumn column = new HeadersColumn();
+    @Test
+    void mutatedDocumentsAreReadAsJacksonReadsThem() {
+        HeadersColumn column = new HeadersColumn();
 
-Mutations.of(30_000, "{\"a\": \"b\", \"ab\": -10.50, \"😀\": true}", "{\"a\":null,\"b\":0,\"a\":\"null\"}", "{\"a\":\"\\n\",\"\":false}")
-.forEach(text -> assertThat(column.read(text)).as(text).isEqualTo(HeadersJson.read(text)));
-}
+        Mutations.of(
+                        30_000,
+                        "{\"a\": \"b\", \"ab\": -10.50, \"😀\": true}",
+                        "{\"a\":null,\"b\":0,\"a\":\"null\"}",
+                        "{\"a\":\"\\n\",\"\":false}")
+                .forEach(text -> assertThat(column.read(text)).as(text).isEqualTo(HeadersJson.read(text)));
+    }
 
-@ParameterizedTest
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "{}",

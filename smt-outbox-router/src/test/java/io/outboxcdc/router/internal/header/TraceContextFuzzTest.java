@@ -25,20 +25,25 @@ class TraceContextFuzzTest {
     @Test
     void aParentIsKeptExactlyWhenItMatchesTheGrammarAndThenOpenTelemetryReadsIt() {
         String almostZero = "00-" + "0".repeat(31) + "1-" + "0".repeat(15) + "1-00";
-        Mutations.of(30_000, PARENT, almostZero, "fe" + PARENT.substring(2) + "-later").forEach(parent -> {
-            TraceContext trace = TraceContext.of(parent, null, null);
+        Mutations.of(30_000, PARENT, almostZero, "fe" + PARENT.substring(2) + "-later")
+                .forEach(parent -> {
+                    TraceContext trace = TraceContext.of(parent, null, null);
 
-            assertThat(trace.parent().isPresent())
-                    .as(parent)
-                    .isEqualTo(PARENT_GRAMMAR.matcher(parent).matches())
-                    .isNotEqualTo(trace.invalid());
-            trace.parent().ifPresent(kept -> assertThat(traceId(kept)).isEqualTo(parent.substring(3, 35)));
-        });
+                    assertThat(trace.parent().isPresent())
+                            .as(parent)
+                            .isEqualTo(PARENT_GRAMMAR.matcher(parent).matches())
+                            .isNotEqualTo(trace.invalid());
+                    trace.parent().ifPresent(kept -> assertThat(traceId(kept)).isEqualTo(parent.substring(3, 35)));
+                });
     }
 
     @Test
     void aListIsKeptAsWholeMembersWithinTheLimits() {
-        Mutations.of(10_000, "a=1, b@c=x y", "k=v,".repeat(31) + "z=1", "a=" + "v".repeat(250) + ",b=" + "v".repeat(250))
+        Mutations.of(
+                        10_000,
+                        "a=1, b@c=x y",
+                        "k=v,".repeat(31) + "z=1",
+                        "a=" + "v".repeat(250) + ",b=" + "v".repeat(250))
                 .forEach(list -> {
                     TraceContext trace = TraceContext.of(PARENT, list, list);
 
@@ -68,18 +73,19 @@ class TraceContextFuzzTest {
     }
 
     private static String traceId(String parent) {
-        Context context = W3CTraceContextPropagator.getInstance().extract(Context.root(), parent, new TextMapGetter<>() {
-            @Override
-            @SuppressWarnings("deprecation") // still abstract
-public Iterable<String> keys(String carrier) {
-                return List.of("traceparent");
-            }
+        Context context = W3CTraceContextPropagator.getInstance()
+                .extract(Context.root(), parent, new TextMapGetter<>() {
+                    @Override
+                    @SuppressWarnings("deprecation") // still abstract
+                    public Iterable<String> keys(String carrier) {
+                        return List.of("traceparent");
+                    }
 
-            @Override
-            public @Nullable String get(@Nullable String carrier, String key) {
-                return key.equals("traceparent") ? carrier : null;
-            }
-        });
+                    @Override
+                    public @Nullable String get(@Nullable String carrier, String key) {
+                        return key.equals("traceparent") ? carrier : null;
+                    }
+                });
         return Span.fromContext(context).getSpanContext().getTraceId();
     }
 }

@@ -11,7 +11,7 @@ import java.util.Objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Whatever the type, a number gives all its digits back. */
+/** Whatever the type, a number keeps its value, and trailing zeros do not change its type. */
 class NumberPropertyTest {
 
     @Property(tries = 5_000)
@@ -31,9 +31,8 @@ class NumberPropertyTest {
 
         BigDecimal back = ShapeFinder.exact(read);
         assertThat(back).isEqualByComparingTo(text);
-        // A lone .0 says that it is no whole number, which the type says as well.
-        if (new BigDecimal(text).scale() > 1) {
-            assertThat(back.scale()).isGreaterThanOrEqualTo(new BigDecimal(text).scale());
+        if (text.matches("-?\\d+\\.\\d+")) {
+            assertThat(JsonReader.read(text + "000")).isEqualTo(read);
         }
     }
 }
