@@ -7,6 +7,7 @@ import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.consume.ConsumeCommand;
 import io.outboxcdc.cli.demo.DemoCommand;
 import io.outboxcdc.cli.deploy.DeployCommand;
+import io.outboxcdc.cli.init.InitCommand;
 import io.outboxcdc.cli.maintain.MaintainCommand;
 import io.outboxcdc.cli.slot.SlotCommand;
 import io.outboxcdc.cli.tail.TailCommand;
@@ -41,6 +42,7 @@ import java.util.regex.Pattern;
         subcommands = {
             DemoCommand.class,
             UpCommand.class,
+            InitCommand.class,
             DeployCommand.class,
             TailCommand.class,
             ConsumeCommand.class,

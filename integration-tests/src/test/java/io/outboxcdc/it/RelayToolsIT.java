@@ -116,7 +116,7 @@ class RelayToolsIT {
         String url = jdbcUrl();
 
         assertThat(refusal("maintain", "--jdbc-url", url))
-                .contains("the polling relay publishes the outbox in ", "it needs no upkeep")
+                .contains("the polling relay publishes the outbox in ", "it needs no maintenance")
                 .doesNotContain("15_event_rules.sql");
         for (String command : List.of("demo", "up")) {
             assertThat(refusal(command, "--jdbc-url", url))

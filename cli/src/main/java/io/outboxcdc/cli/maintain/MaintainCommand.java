@@ -4,12 +4,15 @@ import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.stack.PostgresAddress;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
@@ -23,14 +26,14 @@ import java.util.concurrent.Callable;
 @Command(
         name = "maintain",
         description = {
-            "Runs one round of upkeep: makes partitions ahead, removes events that are older than the retention and that"
-                    + " every slot has confirmed. Run it every minute.",
-            "Prints a line for each thing that was done, or kept and why."
+            "Creates upcoming partitions and deletes expired events that every slot has confirmed. Run it every minute.",
+            "Prints each change, and the reason for anything that was kept."
         })
 public final class MaintainCommand implements Callable<Integer> {
 
     private static final String UNDEFINED_FUNCTION = "42883";
     private static final String UNDEFINED_TABLE = "42P01";
+    private static final String UNDEFINED_SCHEMA = "3F000";
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     /** An outbox of the relay has none of the upkeep's functions. */
@@ -39,32 +42,48 @@ public final class MaintainCommand implements Callable<Integer> {
     @Mixin
     private DatabaseArgument database = new DatabaseArgument();
 
+    @Option(
+            names = "--table",
+            paramLabel = "TABLE",
+            description = "The outbox as schema.table, quoted as in SQL (default: public.outbox).")
+    private String tableText = "public.outbox";
+
     @Spec
     private CommandSpec command = CommandSpec.create();
 
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = command.commandLine().getOut();
+        TableName table = table();
         PostgresAddress address = database.address();
         try (Connection connection = address.connect()) {
-            round(connection, address).forEach(out::println);
+            round(connection, address, table).forEach(out::println);
         } catch (SQLException e) {
-            throw new CommandFailure("upkeep of the outbox in " + address + " failed: " + firstLine(e) + remedy(e), e);
+            throw new CommandFailure(
+                    "maintenance of " + table + " in " + address + " failed: " + firstLine(e) + remedy(e), e);
         }
         out.flush();
         return 0;
     }
 
-    private static List<UpkeepStep> round(Connection connection, PostgresAddress address)
+    private TableName table() {
+        try {
+            return TableName.parse(tableText);
+        } catch (IllegalArgumentException e) {
+            throw UsageError.of(command, "--table: " + e.getMessage());
+        }
+    }
+
+    private static List<UpkeepStep> round(Connection connection, PostgresAddress address, TableName table)
             throws SQLException, InterruptedException {
         try {
-            return OutboxUpkeep.round(connection);
+            return OutboxUpkeep.round(connection, table);
         } catch (SQLException e) {
             if (NOT_THERE.contains(String.valueOf(e.getSQLState()))
-                    && new CatalogReader(connection).isOfRelay(TableId.parse("outbox"))) {
+                    && new CatalogReader(connection).isOfRelay(TableId.parse(table.toString()))) {
                 throw new CommandFailure(
                         "the polling relay publishes the outbox in " + address
-                                + ", and removes its rows by itself after retention.ms: it needs no upkeep."
+                                + ", and removes its rows by itself after retention.ms: it needs no maintenance."
                                 + " See docs/how-to/run-the-polling-relay.md.",
                         e);
             }
@@ -78,8 +97,10 @@ public final class MaintainCommand implements Callable<Integer> {
 
     private static String remedy(SQLException failure) {
         return switch (String.valueOf(failure.getSQLState())) {
-            case UNDEFINED_FUNCTION, UNDEFINED_TABLE -> ". Apply the scripts in sql/, from 15_event_rules.sql on.";
-            case INSUFFICIENT_PRIVILEGE -> ". The user must be a member of outbox_owner: GRANT outbox_owner TO ...";
+            case UNDEFINED_FUNCTION, UNDEFINED_TABLE, UNDEFINED_SCHEMA ->
+                ". Name the outbox with --table, or apply the scripts in sql/, from 15_event_rules.sql on.";
+            case INSUFFICIENT_PRIVILEGE ->
+                ". The user must be a member of the role that owns the outbox (outbox_owner by default).";
             default -> "";
         };
     }

@@ -1,0 +1,174 @@
+package io.outboxcdc.cli.init;
+
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.cli.local.PipelineStart;
+import io.outboxcdc.sql.PipelineNames;
+import io.outboxcdc.sql.TableName;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+/** Writes the files of a pipeline with its own names. */
+@Command(
+        name = "init",
+        description = {
+            "Generates SQL scripts, a connector configuration and a monitor configuration for one service.",
+            "Roles, slot, publication and topics are named after the service, so several services can share a PostgreSQL"
+                    + " server and a Connect cluster. The command only writes files."
+        },
+        footer = {"", "Example:", "  outboxctl init deploy/outbox --name billing --schema billing"})
+public final class InitCommand implements Callable<Integer> {
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "The output folder; created if it is missing.")
+    private Path folder = Path.of("");
+
+    @Option(
+            names = "--name",
+            required = true,
+            paramLabel = "NAME",
+            description = "The service's name: lower-case letters, digits, hyphens and underscores.")
+    private String name = "";
+
+    @Option(names = "--schema", paramLabel = "SCHEMA", description = "The schema, case-sensitive (default: public).")
+    private @Nullable String schema;
+
+    @Option(
+            names = "--table",
+            paramLabel = "TABLE",
+            description = "The outbox, as table or schema.table, case-sensitive (default: outbox).")
+    private String table = "outbox";
+
+    @Option(
+            names = "--inbox-table",
+            paramLabel = "TABLE",
+            description = "The inbox (default: inbox, in the outbox's schema).")
+    private String inboxTable = "inbox";
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            converter = EventFormat.Converter.class,
+            description = "json (default), bytes (a bytea payload, such as Avro or Protobuf), or cloudevents (JSON with"
+                    + " CloudEvents headers; every row needs an event_type).")
+    private EventFormat format = EventFormat.JSON;
+
+    @Option(names = "--at-least-once", description = "For a Connect cluster without exactly-once support.")
+    private boolean atLeastOnce;
+
+    @Option(names = "--force", description = "Overwrite existing files that differ.")
+    private boolean force;
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    @Override
+    public Integer call() {
+        PipelineFiles pipeline = new PipelineFiles(names(), format, atLeastOnce);
+        try {
+            Map<String, String> files = pipeline.render(PipelineStart.home());
+            if (!force) {
+                requireNoConflicts(files);
+            }
+            for (Map.Entry<String, String> file : files.entrySet()) {
+                Path path = folder.toAbsolutePath().resolve(file.getKey());
+                Files.createDirectories(path.getParent());
+                Files.writeString(path, file.getValue());
+            }
+        } catch (IOException e) {
+            throw new CommandFailure(
+                    "cannot generate the files in " + folder + " (" + e.getMessage()
+                            + "). Check that it is a writable folder.",
+                    e);
+        }
+        printNextSteps(pipeline);
+        return 0;
+    }
+
+    private PipelineNames names() {
+        try {
+            TableName outbox = exactName(table, schema == null ? "public" : unquoted(schema));
+            if (schema != null && !outbox.schema().equals(unquoted(schema))) {
+                throw UsageError.of(command, "--schema and --table name different schemas. Give the schema once.");
+            }
+            return new PipelineNames(name, outbox, exactName(inboxTable, outbox.schema()));
+        } catch (IllegalArgumentException e) {
+            throw UsageError.of(command, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Keeps the case with or without double quotes, because a shell removes them. */
+    private static TableName exactName(String text, String defaultSchema) {
+        int dot = text.indexOf('.');
+        return new TableName(
+                dot < 0 ? defaultSchema : unquoted(text.substring(0, dot)), unquoted(text.substring(dot + 1)));
+    }
+
+    private static String unquoted(String identifier) {
+        return identifier.replaceFirst("^\"(.*)\"$", "$1");
+    }
+
+    private void requireNoConflicts(Map<String, String> files) throws IOException {
+        List<String> conflicts = new ArrayList<>();
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            Path path = folder.resolve(file.getKey());
+            if (Files.exists(path)
+                    && !Arrays.equals(Files.readAllBytes(path), file.getValue().getBytes(StandardCharsets.UTF_8))) {
+                conflicts.add(file.getKey());
+            }
+        }
+        if (!conflicts.isEmpty()) {
+            throw new CommandFailure("nothing was written, because these files in " + folder + " have other content: "
+                    + String.join(", ", conflicts) + ". Choose another folder, or overwrite them with --force.");
+        }
+    }
+
+    private void printNextSteps(PipelineFiles pipeline) {
+        PipelineNames names = pipeline.names();
+        command.commandLine()
+                .getOut()
+                .printf(
+                        """
+                Wrote sql/, %1$s and %2$s to %3$s.
+                Rows inserted into %4$s will be published to %5$s<aggregate_type>.
+
+                Next steps, in that folder:
+                1. Apply the scripts:
+                     for f in sql/[0-9]*.sql; do psql -X -v ON_ERROR_STOP=1 -d "$DATABASE_URL" -f "$f" || break; done
+                2. In psql, set the passwords and let your application write:
+                     \\password %6$s
+                     \\password %7$s
+                     GRANT %8$s TO your_application;
+                3. Set these variables on the Connect workers, or edit database.* in %1$s:
+                     %9$sDB_HOST, %9$sDB_PORT, %9$sDB_NAME, %9$sDB_PASSWORD
+                4. Deploy the connector:
+                     outboxctl deploy %1$s --connect-url "$CONNECT_URL" --jdbc-url "$JDBC_URL"
+                5. Set the variables that %2$s names, enable retention there, and start the monitor.
+
+                A connector's role can replicate every database that it can connect to. On a shared server,
+                restrict CONNECT on each database to the roles of its service.
+                """,
+                        PipelineFiles.CONNECTOR,
+                        PipelineFiles.MONITOR,
+                        folder,
+                        names.outbox(),
+                        names.eventTopicPrefix(),
+                        names.role("cdc"),
+                        names.role("monitor"),
+                        names.role("writer"),
+                        pipeline.variablePrefix());
+    }
+}

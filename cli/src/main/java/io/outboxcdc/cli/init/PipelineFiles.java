@@ -1,0 +1,108 @@
+package io.outboxcdc.cli.init;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.sql.PipelineNames;
+import io.outboxcdc.sql.SqlScripts;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** The files of one pipeline, derived from the shipped scripts and connector configurations. They contain no secrets. */
+record PipelineFiles(PipelineNames names, EventFormat format, boolean atLeastOnce) {
+
+    static final String CONNECTOR = "connector.json";
+    static final String MONITOR = "slot-monitor.properties";
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String ROUTER = "transforms.outbox.";
+
+    /** The content of each file by relative path; {@code home} is the installation folder. */
+    Map<String, String> render(Path home) throws IOException {
+        SqlScripts scripts = SqlScripts.bundled().named(names);
+        if (format == EventFormat.BYTES) {
+            scripts = scripts.with("outbox.payload_type", "bytea");
+        }
+        Map<String, String> files = new LinkedHashMap<>();
+        scripts.texts().forEach((name, text) -> files.put("sql/" + name, text));
+        SqlScripts.migrations().named(names).texts().forEach((name, text) -> files.put("sql/" + name, text));
+        files.put(CONNECTOR, connector(home));
+        files.put(MONITOR, monitor());
+        return files;
+    }
+
+    /** Pipelines that share a worker need different variables. The shipped worker allows those starting with OUTBOX_. */
+    String variablePrefix() {
+        return names.name().equals(PipelineNames.STANDARD.name())
+                ? "OUTBOX_"
+                : "OUTBOX_" + names.name().toUpperCase(Locale.ROOT).replace('-', '_') + "_";
+    }
+
+    private String connector(Path home) throws IOException {
+        Path template = home.resolve("connector-configs")
+                .resolve(atLeastOnce ? "outbox-connector-at-least-once.json" : "outbox-connector.json");
+        ObjectNode config = JSON.createObjectNode().put("name", names.name());
+        JSON.readTree(template.toFile())
+                .properties()
+                .forEach(setting ->
+                        config.put(setting.getKey(), renamed(setting.getValue().asText())));
+        String table = names.outbox().schema() + "." + names.outbox().table();
+        config.put("database.user", names.role("cdc"))
+                .put("topic.prefix", names.name())
+                .put("slot.name", names.slot())
+                .put("publication.name", names.publication())
+                .put("table.include.list", table)
+                .put(ROUTER + "table.include.list", table)
+                .put(ROUTER + "route.topic.replacement", names.eventTopicPrefix() + "${routedByValue}");
+        if (format == EventFormat.CLOUDEVENTS) {
+            config.put(ROUTER + "cloudevents.headers", "true");
+        }
+        return config.toPrettyString() + "\n";
+    }
+
+    /** Renames topics, topic patterns and environment variables. */
+    private String renamed(String value) {
+        return value.replaceFirst("^outbox(?=[-.\\\\])", names.name())
+                .replace("${env:OUTBOX_", "${env:" + variablePrefix());
+    }
+
+    private String monitor() {
+        return """
+                # Slot monitor for the pipeline %1$s. All options: docs/reference/slot-monitor.md
+                # To watch another pipeline, add its name to "databases" and copy its database.* lines here.
+                state.file=%1$s-monitor.state
+
+                databases=%1$s
+                database.%1$s.jdbc.url=jdbc:postgresql://${env:%2$sDB_HOST}:${env:%2$sDB_PORT}/${env:%2$sDB_NAME}
+                database.%1$s.user=%3$s
+                database.%1$s.password=${env:%2$sMONITOR_PASSWORD}
+                database.%1$s.slots=%4$s
+                database.%1$s.slot.%4$s.connector=main/%1$s
+                database.%1$s.slot.%4$s.publication=%5$s
+                database.%1$s.slot.%4$s.table=%6$s
+
+                # To delete expired events, create this login, set its password, and uncomment the two lines:
+                #   CREATE ROLE %8$s LOGIN IN ROLE %9$s;
+                #database.%1$s.upkeep.user=%8$s
+                #database.%1$s.upkeep.password=${env:%2$sMAINTENANCE_PASSWORD}
+                database.%1$s.upkeep.tables=%6$s
+                database.%1$s.upkeep.inbox.table=%7$s
+
+                connect.clusters=main
+                connect.main.url=${env:CONNECT_URL}
+                connect.main.kafka.bootstrap.servers=${env:KAFKA_BOOTSTRAP_SERVERS}
+                """.formatted(
+                        names.name(),
+                        variablePrefix(),
+                        names.role("monitor"),
+                        names.slot(),
+                        names.publication(),
+                        names.outbox(),
+                        names.inbox(),
+                        names.role("maintenance"),
+                        names.role("owner"));
+    }
+}

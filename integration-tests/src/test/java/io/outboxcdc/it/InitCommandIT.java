@@ -1,0 +1,74 @@
+package io.outboxcdc.it;
+
+import io.outboxcdc.cli.deploy.ConnectorFile;
+import io.outboxcdc.sql.SqlScripts;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The files that init writes. Needs no stack. */
+class InitCommandIT {
+
+    @Test
+    void theNameOutboxGivesTheShippedScripts(@TempDir Path folder) throws Exception {
+        assertThat(init(folder, "--name=outbox")).isZero();
+
+        assertThat(SqlScripts.inFolder(folder.resolve("sql")).texts())
+                .isEqualTo(SqlScripts.inFolder(TestHome.path().resolve("sql")).texts());
+    }
+
+    @Test
+    void theConnectorSharesNoNameWithTheShippedOne(@TempDir Path folder) throws Exception {
+        assertThat(init(folder, "--name=billing", "--table=shop.\"Events\"", "--at-least-once"))
+                .isZero();
+
+        ConnectorFile connector = ConnectorFile.parse(Files.readString(folder.resolve("connector.json")));
+        assertThat(connector.name()).contains("billing");
+        assertThat(connector.settings())
+                .containsEntry("table.include.list", "shop.Events")
+                .doesNotContainKey("exactly.once.support");
+        assertThat(connector.settings().entrySet())
+                .filteredOn(setting -> !setting.getKey().equals("transforms"))
+                .noneMatch(setting -> setting.getValue().matches(".*\\b(outbox\\b|OUTBOX_DB).*"));
+    }
+
+    @Test
+    void editedFilesAreOverwrittenOnlyWithForce(@TempDir Path folder) throws Exception {
+        init(folder, "--name=billing");
+        assertThat(init(folder, "--name=billing")).isZero();
+        Path edited = Files.writeString(folder.resolve("connector.json"), "{}");
+
+        assertThat(init(folder, "--name=billing")).isOne();
+        assertThat(edited).hasContent("{}");
+        assertThat(init(folder, "--name=billing", "--force")).isZero();
+        assertThat(edited).content().contains("billing_outbox");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--name=a;b",
+                "--name=a --format=xml",
+                "--name=a --table=o'x",
+                "--name=a --schema=s --table=t.o",
+                "--name=a --table=inbox"
+            })
+    void badArgumentsWriteNothing(String arguments, @TempDir Path folder) throws Exception {
+        assertThat(init(folder, arguments.split(" "))).isEqualTo(2);
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    static int init(Path folder, String... options) throws Exception {
+        return Outboxctl.start(Stream.concat(Stream.of("init", folder.toString()), Stream.of(options))
+                        .toArray(String[]::new))
+                .awaitExit(Duration.ofMinutes(1));
+    }
+}
