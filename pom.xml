@@ -53,7 +53,7 @@
     <!-- The minor version before it, from which a test upgrades. -->
     <debezium-earlier.version>3.6.4.Final</debezium-earlier.version>
     <kafka.version>4.3.1</kafka.version>
-    <!-- The last minor version whose brokers end every transaction: docs/decisions/0031. -->
+    <!-- The last minor version whose brokers end every transaction: docs/concepts/design-choices.md#kafka-transactions. -->
     <kafka-broker.version>4.2.2</kafka-broker.version>
     <slf4j.version>1.7.36</slf4j.version>
     <jackson.version>2.21.8</jackson.version>

@@ -28,15 +28,18 @@ final class MonitorProcess implements AutoCloseable {
 
     /** Starts it, and returns when it serves. */
     static MonitorProcess start(Path configuration, Path log) throws IOException {
+        return start(TestHome.path(), configuration, log);
+    }
+
+    /** The monitor that was built in {@code home}. */
+    static MonitorProcess start(Path home, Path configuration, Path log) throws IOException {
         Files.deleteIfExists(log);
         ProcessBuilder builder = new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx128m",
                         "-XX:TieredStopAtLevel=1",
                         "-jar",
-                        TestHome.path()
-                                .resolve("monitoring/target/slot-monitor.jar")
-                                .toString(),
+                        home.resolve("monitoring/target/slot-monitor.jar").toString(),
                         configuration.toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
@@ -60,6 +63,12 @@ final class MonitorProcess implements AutoCloseable {
         } catch (IOException e) {
             return "";
         }
+    }
+
+    /** SIGTERM. */
+    void stop() {
+        process.destroy();
+        process.onExit().join();
     }
 
     /** SIGKILL. */

@@ -49,17 +49,29 @@ public final class RelayProcess implements AutoCloseable {
     static RelayProcess start(Path folder, String name, String jdbcUrl, String kafka, Map<String, String> more)
             throws IOException {
         // The quick compiler, for a quick start.
-        return start(folder, name, jdbcUrl, kafka, more, List.of("-XX:TieredStopAtLevel=1"));
+        return start(TestHome.path(), folder, name, jdbcUrl, kafka, more, List.of("-XX:TieredStopAtLevel=1"));
     }
 
     /** As {@link #start}, but with both compilers of the JVM, to see how fast it is. */
     static RelayProcess startCompiled(Path folder, String name, String jdbcUrl, String kafka, Map<String, String> more)
             throws IOException {
-        return start(folder, name, jdbcUrl, kafka, more, List.of());
+        return start(TestHome.path(), folder, name, jdbcUrl, kafka, more, List.of());
+    }
+
+    /** The relay that was built in {@code home}. */
+    static RelayProcess startFrom(Path home, Path folder, String name, String jdbcUrl, String kafka)
+            throws IOException {
+        return start(home, folder, name, jdbcUrl, kafka, Map.of(), List.of("-XX:TieredStopAtLevel=1"));
     }
 
     private static RelayProcess start(
-            Path folder, String name, String jdbcUrl, String kafka, Map<String, String> more, List<String> flags)
+            Path home,
+            Path folder,
+            String name,
+            String jdbcUrl,
+            String kafka,
+            Map<String, String> more,
+            List<String> flags)
             throws IOException {
         Map<String, String> options = new TreeMap<>(Map.of(
                 "jdbc.url", jdbcUrl,
@@ -79,11 +91,7 @@ public final class RelayProcess implements AutoCloseable {
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m"));
         command.addAll(flags);
         command.addAll(List.of(
-                "-jar",
-                TestHome.path()
-                        .resolve("polling-relay/target/polling-relay.jar")
-                        .toString(),
-                file.toString()));
+                "-jar", home.resolve("polling-relay/target/polling-relay.jar").toString(), file.toString()));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

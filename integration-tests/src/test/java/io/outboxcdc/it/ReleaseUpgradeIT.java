@@ -1,0 +1,260 @@
+package io.outboxcdc.it;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.client.inbox.Inbox;
+import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.StartupProgress;
+import io.outboxcdc.stack.sql.OutboxSql;
+import org.apache.commons.io.FileUtils;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** A pipeline that release 0.1.0 installed and ran is upgraded one component at a time, in the order of the tests. */
+@Tag("ci")
+@RequiresProgram({"git", "tar", "mvn"})
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ReleaseUpgradeIT {
+
+    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final String TOPIC = "outbox.event.order";
+    private static final String CONNECTOR_FILE = "connector-configs/outbox-connector.json";
+    private static final String SQL_OBJECTS = """
+            SELECT string_agg(name, E'\\n') FROM (
+                SELECT format('%s.%s %s', table_name, column_name, data_type) FROM information_schema.columns
+                WHERE table_schema = 'public' AND table_name !~ '\\d{6}'
+                UNION SELECT format('%s(%s) %s', proname, pg_get_function_identity_arguments(oid), pg_get_function_result(oid))
+                FROM pg_proc WHERE pronamespace = 'public'::regnamespace
+                UNION SELECT 'publication ' || pubname FROM pg_publication) objects(name)""";
+    private static final List<UUID> events = new ArrayList<>();
+
+    @TempDir
+    static Path folder;
+
+    private static Path released;
+    private static LocalStack stack;
+    private static OutboxTable outbox;
+    private static Topics topics;
+    private static List<String> releasedObjects;
+
+    @BeforeAll
+    static void runTheRelease() throws Exception {
+        released = ReleasedBuild.home();
+        stack = LocalStack.start(
+                TestHome.options()
+                        .withWorkerSettings(
+                                Map.of("plugin.path", installPlugin(released).toString())),
+                StartupProgress.SILENT);
+        outbox = new OutboxTable(stack.postgres());
+        topics = new Topics(stack);
+        applySql(released);
+        releasedObjects = outbox.text(SQL_OBJECTS).lines().toList();
+        outbox.execute("ALTER ROLE outbox_cdc PASSWORD '" + stack.cdcPassword() + "'");
+        outbox.execute("ALTER ROLE outbox_monitor PASSWORD '" + VerifyRun.PASSWORD + "'");
+        outbox.execute("INSERT INTO inbox (consumer, message_id) VALUES ('billing', 'handled')");
+        stack.connect().put("outbox", Files.readString(released.resolve(CONNECTOR_FILE)));
+        outbox.insertUnchecked(OutboxRow.of("no topic!"));
+        assertEachEventArrivesOnce();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (stack != null) {
+            topics.close();
+            stack.close();
+        }
+    }
+
+    @Test
+    @Order(1)
+    void theMonitorContinuesFromItsStateFile() throws Exception {
+        Path state = folder.resolve("monitor.state");
+        Path configuration = Files.write(
+                folder.resolve("monitor.properties"),
+                List.of(
+                        "sample.interval=200ms",
+                        "http.port=0",
+                        "state.file=" + state,
+                        "databases=shop",
+                        "database.shop.jdbc.url=" + RelayStack.jdbcUrl(stack.postgres()),
+                        "database.shop.password=" + VerifyRun.PASSWORD,
+                        "database.shop.slots=outbox",
+                        "database.shop.slot.outbox.connector=main/outbox",
+                        "connect.clusters=main",
+                        "connect.main.url=" + stack.connectUrl(),
+                        "connect.main.kafka.bootstrap.servers=" + stack.bootstrapServers(),
+                        "alert.OutboxSlotInactive.for=1s"));
+        stack.connect().stop("outbox");
+        long since;
+        try (MonitorProcess monitor = MonitorProcess.start(released, configuration, folder.resolve("old.log"))) {
+            since = await().atMost(SOON).until(() -> inactiveSince(monitor), time -> time > 0);
+            await().atMost(SOON).untilAsserted(() -> assertThat(state).content().contains("SLOT_INACTIVE"));
+            monitor.stop();
+        }
+
+        try (MonitorProcess monitor = MonitorProcess.start(configuration, folder.resolve("new.log"))) {
+            assertThat(await().atMost(SOON).until(() -> inactiveSince(monitor), time -> time > 0))
+                    .as(monitor.log())
+                    .isEqualTo(since);
+        }
+    }
+
+    @Test
+    @Order(2)
+    void thePluginResumesFromTheStoredOffsetAndConfiguration() throws Exception {
+        stack.connectProcess().stop();
+        events.add(outbox.insert(OutboxRow.of("order")));
+
+        installPlugin(TestHome.path());
+        stack.connectProcess().start();
+        stack.connect().resume("outbox");
+
+        assertEachEventArrivesOnce();
+        assertThat(VerifyRun.of(stack, folder).assertClean().count("dead_lettered"))
+                .isEqualTo(1);
+    }
+
+    @Test
+    @Order(3)
+    void theScriptsKeepEveryRow() throws Exception {
+        List<String> tables = outbox.text(
+                        "SELECT string_agg(tablename, E'\\n') FROM pg_tables WHERE schemaname = 'public'")
+                .lines()
+                .toList();
+        outbox.execute("CREATE SCHEMA saved");
+        for (String table : tables) {
+            outbox.execute("CREATE TABLE saved.%1$s AS TABLE public.%1$s".formatted(table));
+        }
+
+        applySql(TestHome.path());
+
+        assertThat(tables)
+                .allSatisfy(
+                        table -> assertThat(outbox.text("""
+                SELECT count(*) FROM saved.%1$s s
+                WHERE NOT EXISTS (SELECT FROM public.%1$s p WHERE to_jsonb(p) @> to_jsonb(s))""".formatted(table))).isEqualTo("0"));
+        assertThat(outbox.text(SQL_OBJECTS).lines()).containsAll(releasedObjects);
+        try (Connection connection = stack.postgres().connect()) {
+            connection.setAutoCommit(false);
+            assertThat(Inbox.of("billing").claimAll(connection, List.of("handled", "new")))
+                    .containsExactly("new");
+        }
+        assertEachEventArrivesOnce();
+    }
+
+    @Test
+    @Order(4)
+    void theShippedConfigurationReplacesTheReleasedOne() throws Exception {
+        Outboxctl deploy = Outboxctl.start(
+                "deploy",
+                TestHome.path().resolve(CONNECTOR_FILE).toString(),
+                "--connect-url",
+                stack.connectUrl().toString(),
+                "--jdbc-url",
+                stack.postgres().jdbcUrl());
+
+        assertThat(deploy.awaitExit(SOON)).as(deploy.everything()).isZero();
+        assertEachEventArrivesOnce();
+    }
+
+    @Test
+    @Order(5)
+    void theRelayRecoversABatchFromItsNote() throws Exception {
+        stack.connect().delete("outbox");
+        await().atMost(SOON).until(outbox::slotIsFree);
+        RelayStack.letRelayLogIn(stack.postgres());
+        RelayStack.letRelayPublish(stack.postgres());
+        UUID unmarked = outbox.insert(OutboxRow.of("order"));
+        events.add(unmarked);
+        try (Connection blocker = stack.postgres().connect();
+                Statement statement = blocker.createStatement()) {
+            // The lock holds the relay between its commit in Kafka and its commit in the database.
+            blocker.setAutoCommit(false);
+            statement.execute("SELECT FROM outbox WHERE published_at IS NULL FOR UPDATE");
+            try (RelayProcess relay = relay(released, "old-relay")) {
+                topics.await(TOPIC, unmarked, SOON, relay::log);
+            }
+            outbox.execute(
+                    "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE usename = 'outbox_relay'");
+        }
+
+        try (RelayProcess relay = relay(TestHome.path(), "new-relay")) {
+            relay.awaitMetric("outbox_relay_recovered_total", 1);
+            assertEachEventArrivesOnce();
+        }
+    }
+
+    @Test
+    @Order(6)
+    void aNewInstallationHasEveryReleasedSqlObject() throws Exception {
+        StackReset.removeConnectors(stack.connect());
+        StackReset.apply(stack);
+
+        applySql(TestHome.path());
+
+        assertThat(outbox.text(SQL_OBJECTS).lines()).containsAll(releasedObjects);
+    }
+
+    private static void assertEachEventArrivesOnce() throws SQLException {
+        UUID last = outbox.insert(OutboxRow.of("order"));
+        events.add(last);
+        topics.await(TOPIC, last, SOON);
+        assertThat(topics.idsOf(TOPIC)).isEqualTo(events);
+    }
+
+    private static Path installPlugin(Path home) throws Exception {
+        Path plugins = Files.createDirectories(folder.resolve("plugins"));
+        FileUtils.cleanDirectory(plugins.toFile());
+        Shell.run(
+                "tar xzf \"$BUILD\"/smt-outbox-router/target/*-plugin.tar.gz -C \"$PLUGINS\"",
+                Map.of("BUILD", home.toString(), "PLUGINS", plugins.toString()));
+        return plugins;
+    }
+
+    private static void applySql(Path home) throws SQLException {
+        try (Connection connection = stack.postgres().connect()) {
+            OutboxSql.inFolder(home.resolve("sql"))
+                    .with("outbox.polling", "on")
+                    .with("outbox.table_free", "on")
+                    .applyTo(connection);
+        }
+    }
+
+    private static RelayProcess relay(Path home, String name) throws Exception {
+        return RelayProcess.startFrom(
+                        home, folder, name, RelayStack.jdbcUrl(stack.postgres()), stack.bootstrapServers())
+                .awaitReady();
+    }
+
+    private static long inactiveSince(MonitorProcess monitor) throws Exception {
+        try (InputStream detail = monitor.url().resolve("api/detail").toURL().openStream()) {
+            for (JsonNode alert : new ObjectMapper().readTree(detail).path("alerts")) {
+                if (alert.path("name").asText().equals("OutboxSlotInactive")) {
+                    return alert.path("since").asLong();
+                }
+            }
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,69 @@
+package io.outboxcdc.it.compat;
+
+import io.outboxcdc.monitor.serve.View;
+import io.outboxcdc.relay.serve.Counts;
+import io.outboxcdc.service.ReadOnlyServer.Site;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: a program, script or dashboard written against a release. */
+class CompatibilityTest {
+
+    @Test
+    void everyReleasedNameStillExists() throws Exception {
+        List<String> released = Files.readAllLines(Path.of("src/test/resources/released/surface.txt"));
+
+        Set<String> current = PublicSurface.of(Path.of(".."));
+        // The baseline of the next release.
+        Files.write(Path.of("target/surface.txt"), current);
+
+        assertThat(released).isNotEmpty();
+        assertThat(released.stream().filter(line -> !current.contains(line)))
+                .as("Released, but removed or changed. Restore each, as an alias or a deprecated facade if need be")
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/",
+                "/metrics",
+                "/api/status",
+                "/api/detail",
+                "/api/detail/24h",
+                "/api/detail/7d",
+                "/health/live",
+                "/health/ready",
+                "/page.css",
+                "/page.js",
+                "/uPlot.js",
+                "/uPlot.css"
+            })
+    void theMonitorServes(String route) throws IOException {
+        assertServes(
+                new io.outboxcdc.monitor.serve.Pages(() -> View.NONE, Instant::now, Instant.now(), Duration.ofHours(1)),
+                route);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/metrics", "/health/live", "/health/ready"})
+    void theRelayServes(String route) throws IOException {
+        assertServes(new io.outboxcdc.relay.serve.Pages(new Counts(), () -> ""), route);
+    }
+
+    private static void assertServes(Site site, String route) throws IOException {
+        assertThat(site.at("/no-such-route", null).status()).isEqualTo(404);
+        assertThat(site.at(route, null).status()).isNotEqualTo(404);
+    }
+}

@@ -1,0 +1,131 @@
+package io.outboxcdc.it.compat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.monitor.metric.Metric;
+import io.outboxcdc.relay.config.RelayOption;
+import io.outboxcdc.relay.serve.RelayMetric;
+import io.outboxcdc.router.OutboxRouter;
+import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.metrics.PluginMetrics;
+import org.junit.platform.commons.support.ReflectionSupport;
+import picocli.CommandLine;
+
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The names that users' programs, scripts and dashboards depend on, read from the code on the class path. */
+final class PublicSurface {
+
+    private final SortedSet<String> lines = new TreeSet<>();
+    private final JavaClasses libraries =
+            new ClassFileImporter().importPackages("io.outboxcdc.client", "io.outboxcdc.router", "io.outboxcdc.stack");
+
+    private PublicSurface() {}
+
+    static SortedSet<String> of(Path home) throws IOException, ClassNotFoundException {
+        PublicSurface surface = new PublicSurface();
+        surface.addTypes();
+        surface.addCommand(new CommandLine(Outboxctl.class, new UnusedCommands()));
+        surface.addRouter();
+        surface.addServices();
+        Path monitoring = home.resolve("monitoring");
+        surface.addMatches("alert", monitoring.resolve("prometheus/outbox-slot-alerts.yml"), "- alert: (\\S+)");
+        surface.addMatches("alert", monitoring.resolve("prometheus/outbox-connect-alerts.yml"), "- alert: (\\S+)");
+        surface.addMatches(
+                "metric worker", monitoring.resolve("jmx-exporter/connect-worker.yml"), "(?m)^ +name: (\\S+)");
+        return surface.lines;
+    }
+
+    private void addTypes() {
+        add(
+                "java",
+                libraries.stream()
+                        .filter(type -> !type.getName().contains(".internal."))
+                        .map(JavaClass::reflect)
+                        .flatMap(JavaSignatures::of));
+    }
+
+    private void addCommand(CommandLine command) {
+        String name = command.getCommandSpec().qualifiedName();
+        command.getCommandSpec()
+                .options()
+                .forEach(option -> add(
+                        "flag " + name,
+                        Stream.of(option.names()).map(flag -> option.arity().max() > 0 ? flag + "=" : flag)));
+        add(
+                "argument " + name,
+                command.getCommandSpec().positionalParameters().stream()
+                        .map(argument -> argument.index().min()));
+        command.getSubcommands().values().forEach(this::addCommand);
+    }
+
+    private void addRouter() {
+        List<String> metrics = new ArrayList<>();
+        try (OutboxRouter<?> router = new OutboxRouter<>()) {
+            add("option router", router.config().names().stream());
+            router.configure(Map.of());
+            router.withPluginMetrics((PluginMetrics) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {PluginMetrics.class}, (proxy, method, arguments) -> {
+                        if (!method.getName().equals("metricName")) {
+                            return null;
+                        }
+                        metrics.add(arguments[0] + " " + arguments[2]);
+                        return new MetricName((String) arguments[0], "", "", Map.of());
+                    }));
+        }
+        add("metric router", metrics.stream());
+    }
+
+    private void addServices() throws ClassNotFoundException {
+        Class<?> options = Class.forName("io.outboxcdc.monitor.config.Option");
+        add(
+                "option monitor",
+                Stream.of(options.getEnumConstants())
+                        .map(option -> ReflectionSupport.invokeMethod(
+                                ReflectionSupport.findMethod(options, "key").orElseThrow(), option)));
+        add("option relay", Stream.of(RelayOption.values()).map(RelayOption::key));
+        add(
+                "metric monitor",
+                Stream.of(Metric.values())
+                        .map(metric -> metric.queryName() + " " + metric.of().labels()));
+        add("metric relay", Stream.of(RelayMetric.values()).map(RelayMetric::queryName));
+    }
+
+    private void addMatches(String kind, Path file, String regex) throws IOException {
+        add(
+                kind,
+                Pattern.compile(regex).matcher(Files.readString(file)).results().map(match -> match.group(1)));
+    }
+
+    private void add(String kind, Stream<?> names) {
+        names.forEach(name -> lines.add(kind + " " + name));
+    }
+
+    /** Commands are only described here, never run, so their collaborators stay null. */
+    private static final class UnusedCommands implements CommandLine.IFactory {
+
+        @Override
+        public <K> K create(Class<K> type) throws Exception {
+            try {
+                return CommandLine.defaultFactory().create(type);
+            } catch (NoSuchMethodException e) {
+                Constructor<?> constructor = type.getDeclaredConstructors()[0];
+                constructor.setAccessible(true);
+                return type.cast(constructor.newInstance(new Object[constructor.getParameterCount()]));
+            }
+        }
+    }
+}
