@@ -69,7 +69,7 @@ class SendingAgainIT {
         loseTheSlot();
         UUID missing = outbox.insert(OutboxRow.of("many"));
 
-        assertThat(sendAgain()).contains("Sends 1 events again: those that are not in ", EVENTS + "many");
+        assertThat(sendAgain()).contains("Replays 1 events: those that are not in ", EVENTS + "many");
 
         delivered("many");
         assertThat(topics.idsOf(EVENTS + "many"))
@@ -107,7 +107,7 @@ class SendingAgainIT {
         UUID later = delivered("gap");
         loseTheSlot();
 
-        assertThat(sendAgain()).contains("Sends 2 events again", "Among them are 1 that Kafka has");
+        assertThat(sendAgain()).contains("Replays 2 events", "Kafka already has 1 of them");
 
         UUID last = delivered("gap");
         assertThat(topics.idsOf(EVENTS + "gap"))
@@ -167,7 +167,7 @@ class SendingAgainIT {
             loseTheSlot();
             outbox.insertAll(Map.of(old, OutboxRow.of("retried")));
 
-            assertThat(sendAgain(since.toString())).contains("Sent 3 events again");
+            assertThat(sendAgain(since.toString())).contains("Replayed 3 events");
 
             UUID last = delivered("retried");
             assertThat(topics.idsOf(EVENTS + "retried")).containsExactly(old, single, skipped, skipped, old, last);
@@ -184,7 +184,7 @@ class SendingAgainIT {
         loseTheSlot();
         outbox.execute("ALTER TABLE outbox ADD delivered boolean, ADD behind_gap boolean, ADD origin text");
 
-        assertThat(sendAgain()).contains("Sent 0 events again");
+        assertThat(sendAgain()).contains("Replayed 0 events");
 
         outbox.execute("ALTER TABLE outbox DROP delivered, DROP behind_gap, DROP origin");
     }
@@ -198,7 +198,7 @@ class SendingAgainIT {
                 Statement statement = open.createStatement()) {
             statement.execute("BEGIN; SELECT pg_current_xact_id()");
             refused = recreate(kafka(), "1h");
-            refused.awaitLine("Waits for open transactions", SOON);
+            refused.awaitLine("Waiting for open transactions", SOON);
             pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
             delivered("meanwhile");
             pipeline.stack().connect().stop(OutboxPipeline.CONNECTOR);
@@ -206,7 +206,7 @@ class SendingAgainIT {
         }
 
         assertThat(refused.awaitExit(SOON)).as(refused.everything()).isEqualTo(1);
-        assertThat(refused.errors()).contains("is left as it is", "Kafka Connect stores offset");
+        assertThat(refused.errors()).contains("is unchanged", "Kafka Connect stores offset");
         pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
     }
 
@@ -218,9 +218,9 @@ class SendingAgainIT {
         Outboxctl refused = recreate("no-port", "1h");
 
         assertThat(refused.awaitExit(SOON)).isEqualTo(1);
-        assertThat(refused.errors()).contains("is left as it is", "Without --bootstrap-servers");
+        assertThat(refused.errors()).contains("is unchanged", "Without --bootstrap-servers");
         assertThat(outbox.text("SELECT count(*) FROM pg_replication_slots")).isEqualTo("0");
-        assertThat(sendAgain()).contains("Sent 0 events again");
+        assertThat(sendAgain()).contains("Replayed 0 events");
     }
 
     private static UUID delivered(String type) throws Exception {

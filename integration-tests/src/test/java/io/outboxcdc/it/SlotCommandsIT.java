@@ -84,7 +84,7 @@ class SlotCommandsIT {
 
         Outboxctl dryRun = run(advance);
         assertThat(dryRun.awaitExit(SOON)).as(dryRun.everything()).isZero();
-        assertThat(dryRun.output()).containsPattern(LOSES_IT).contains("Nothing was done");
+        assertThat(dryRun.output()).containsPattern(LOSES_IT).contains("Nothing was changed");
         String confirmed = one("SELECT confirmed_flush_lsn FROM pg_replication_slots");
         String server = server(dryRun);
 
@@ -130,7 +130,7 @@ class SlotCommandsIT {
             assertThat(done.awaitExit(SOON)).as(done.everything()).isZero();
         } else {
             assertThat(dryRun.errors())
-                    .containsPattern("stands at \\S+ already: there is nothing to do|has confirmed \\S+ already");
+                    .containsPattern("is at \\S+ already: there is nothing to do|has confirmed \\S+ already");
         }
         connect().resume(OutboxPipeline.CONNECTOR);
         topics.await("outbox.event.kept", waiting, SOON);
@@ -181,10 +181,10 @@ class SlotCommandsIT {
         assertThat(dryRun.awaitExit(SOON)).as(dryRun.everything()).isZero();
         assertThat(dryRun.output())
                 .contains(
-                        "recreate  sends the events again that were written since",
+                        "recreate  replays the events written since",
                         "only those that were written before")
-                .containsPattern("Sends \\d+ events again, also those that Kafka has")
-                .contains("Nothing was done");
+                .containsPattern("Replays \\d+ events, including those that Kafka has")
+                .contains("Nothing was changed");
         Outboxctl done = run(
                 "recreate",
                 "outbox",
@@ -213,7 +213,7 @@ class SlotCommandsIT {
         assertThat(made.awaitExit(SOON)).as(made.everything()).isZero();
 
         assertThat(refusal("recreate", "outbox", "--send-again-since=0s", server, "--confirm=outbox"))
-                .contains("owes events", "--accept-loss");
+                .contains("replay is pending", "--accept-loss");
 
         assertThat(one("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
         Outboxctl done =
@@ -231,7 +231,7 @@ class SlotCommandsIT {
                 .until(() -> one("SELECT active FROM pg_replication_slots").equals("f"));
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
         assertThat(failure(WRONG_ARGUMENTS, "recreate", "outbox", "--send-again-since", "2999-01-01T00:00:00Z"))
-                .contains("is yet to come");
+                .contains("is in the future");
         Outboxctl dryRun = run("recreate", "outbox", "--send-again-since", "1s");
         assertThat(dryRun.awaitExit(SOON)).as(dryRun.everything()).isZero();
         UUID open;
@@ -253,7 +253,7 @@ class SlotCommandsIT {
                     server(dryRun),
                     "--confirm",
                     "outbox");
-            recreate.awaitLine("Waits for open transactions to end: that of process \\d+\\.", SOON);
+            recreate.awaitLine("Waiting for open transactions to end: process \\d+\\.", SOON);
             assertThat(one("SELECT count(*) FROM pg_replication_slots")).isEqualTo("1");
             writer.commit();
             assertThat(recreate.awaitExit(SOON)).as(recreate.everything()).isZero();
@@ -279,7 +279,7 @@ class SlotCommandsIT {
         String[] recreate = {"recreate", "outbox", "--send-again-since", "1h"};
         Outboxctl dryRun = run(recreate);
         assertThat(dryRun.awaitExit(SOON)).as(dryRun.everything()).isZero();
-        assertThat(dryRun.output()).contains("Cannot send 1, which the outbox's rules refuse now", illegal + ": ");
+        assertThat(dryRun.output()).contains("Cannot replay 1,", illegal + ": ");
         List<String> confirmed = new ArrayList<>(List.of(recreate));
         confirmed.addAll(List.of("--accept-loss", "--server", server(dryRun), "--confirm", "outbox"));
         Outboxctl done = run(confirmed.toArray(String[]::new));

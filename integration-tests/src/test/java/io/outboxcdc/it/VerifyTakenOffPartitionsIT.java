@@ -107,6 +107,6 @@ class VerifyTakenOffPartitionsIT extends VerifiedPipeline {
 
     private static void assertNotCompared(String partition, VerifyRun run) {
         assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
-        assertThat(run.process().output()).contains("Not compared: " + partition + ", which upkeep has taken off");
+        assertThat(run.process().output()).contains("Not compared: " + partition + ", which maintenance detached");
     }
 }

@@ -44,7 +44,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
         assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
         assertThat(run.count("rows")).isEqualTo(1);
-        assertThat(run.process().output()).contains("Nothing was compared of missspelt");
+        assertThat(run.process().output()).contains("No selected row has aggregate type missspelt");
     }
 
     /** What would break: two events have changed places, and are clean by an order that cannot tell them apart. */
@@ -187,7 +187,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
             assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
             assertThat(run.ids("on_the_way")).containsExactly(unread);
-            assertThat(run.process().output()).contains("is on the primary alone");
+            assertThat(run.process().output()).contains("does not exist on this standby");
         }
     }
 
@@ -199,7 +199,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         VerifyRun run = verify("--aggregate-type", "unplaced", "--order-by", "created_at");
 
         assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
-        assertThat(run.process().output()).contains("created_at does not tell their place");
+        assertThat(run.process().output()).contains("created_at gives no position");
     }
 
     /** What would break: events are sent again that only wait for the relay, because a slot has gone past them. */

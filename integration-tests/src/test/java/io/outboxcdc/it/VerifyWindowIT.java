@@ -95,7 +95,7 @@ class VerifyWindowIT extends VerifiedPipeline {
                 .containsExactly(id);
         VerifyRun quick = verify("--aggregate-type", "echo", "--since", "1h", "--look-back", "1h");
         assertThat(quick.ids("duplicated")).isEmpty();
-        assertThat(quick.process().output()).contains("Because of --look-back, a repeat");
+        assertThat(quick.process().output()).contains("Because of --look-back, duplicates");
         assertThat(quick.json().path("read_since").isTextual()).isTrue();
     }
 

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.demo;
 
+import io.outboxcdc.cli.console.TerminalText;
 import java.io.PrintWriter;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -59,7 +60,7 @@ public final class LiveTable {
     private void printLine(String... cells) {
         StringJoiner line = new StringJoiner("  ");
         for (int column = 0; column < cells.length; column++) {
-            String cell = cells[column];
+            String cell = TerminalText.line(cells[column]);
             widths[column] = Math.max(widths[column], Math.min(cell.length(), WIDEST));
             String blanks = " ".repeat(Math.max(0, widths[column] - cell.length()));
             line.add(NUMBERS.contains(column) ? blanks + cell : cell + blanks);

@@ -1,7 +1,9 @@
 package io.outboxcdc.cli.slot;
 
+import java.util.HashMap;
+import java.util.Map;
+import io.outboxcdc.cli.replay.RowOrder;
 import io.outboxcdc.cli.verify.Arrivals;
-import io.outboxcdc.client.ledger.Sighting;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -9,9 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** The ids of events that Kafka has, in a table of the database session: there may be more than the heap holds. */
 final class ArrivedIds {
@@ -24,34 +24,36 @@ final class ArrivedIds {
             DELETE FROM again WHERE id IN (
                 SELECT id FROM (
                     SELECT again.id, seen.delivered,
-                        bool_or(seen.id IS NULL OR shared.id IS NOT NULL)
+                        bool_or(seen.id IS NULL OR shared.id IS NOT NULL OR ambiguous_id)
                             OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY %s) AS behind_gap
-                    FROM again LEFT JOIN (SELECT id, bool_or(delivered) AS delivered FROM pg_temp.arrived GROUP BY id) AS seen
-                        ON seen.id = again.id::text
+                    FROM again LEFT JOIN (SELECT id, bool_or(delivered) AS delivered FROM pg_temp.arrived
+                        WHERE id IN (SELECT id FROM again) GROUP BY id) AS seen
+                        ON seen.id = again.id
                     LEFT JOIN (SELECT id FROM (%s) AS every_row WHERE id IN (SELECT id FROM again) GROUP BY id HAVING count(*) > 1) AS shared
                         ON shared.id = again.id) AS event
                 WHERE delivered AND NOT behind_gap)
             """;
 
     private static final String REPEATS =
-            "SELECT count(*) FROM again WHERE id::text IN (SELECT id FROM pg_temp.arrived WHERE delivered)";
+            "SELECT count(*) FROM again WHERE id IN (SELECT id FROM pg_temp.arrived WHERE delivered)";
 
     private static final int BATCH = 10_000;
 
     private final PreparedStatement insert;
-    private final List<Sighting> batch = new ArrayList<>();
+    private final Map<String, Boolean> batch = new HashMap<>();
 
     private ArrivedIds(PreparedStatement insert) {
         this.insert = insert;
     }
 
-    /** Makes the table and fills it, and returns the event topics that were read; once for a connection, in auto-commit mode. */
+    /** Makes the table and fills it, and returns the event topics that were read; in auto-commit mode. */
     static List<String> load(Connection connection, Arrivals arrivals, Instant since)
             throws SQLException, InterruptedException {
         try (Statement statement = connection.createStatement();
                 PreparedStatement insert = connection.prepareStatement(
                         "INSERT INTO pg_temp.arrived SELECT * FROM unnest(?::text[], ?::boolean[])")) {
-            statement.execute("CREATE TEMPORARY TABLE arrived (id text, delivered boolean)");
+            statement.execute("DROP TABLE IF EXISTS pg_temp.arrived");
+statement.execute("CREATE TEMPORARY TABLE arrived (id text, delivered boolean)");
             ArrivedIds ids = new ArrivedIds(insert);
             List<String> topics = arrivals.since(since, ids::add);
             ids.flush();
@@ -62,15 +64,12 @@ final class ArrivedIds {
         }
     }
 
-    /** Takes what need not be sent out of the table {@code again}, which was filled from these. */
-    static void leaveOut(Connection connection, List<EventTable> tables) throws SQLException {
-        String ids = tables.stream()
-                .map(table -> "SELECT id FROM " + table.name())
-                .collect(Collectors.joining(" UNION ALL "));
+    /** Takes what need not be sent out of the table {@code again}; {@code ids} queries the ids of all rows. */
+    static void leaveOut(Connection connection, String ids) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             // Nobody else analyses a temporary table, and writers wait for this plan.
             statement.execute("ANALYZE again (id)");
-            statement.execute(LEAVE_OUT.formatted(Redelivery.ORDER, ids));
+            statement.execute(LEAVE_OUT.formatted(RowOrder.COLUMNS, ids));
         }
     }
 
@@ -83,8 +82,9 @@ final class ArrivedIds {
         }
     }
 
-    private void add(Sighting sighting) {
-        batch.add(sighting);
+    private void add(String id, boolean delivered) {
+// PostgreSQL text cannot hold NUL, so no row has such an id.
+if (id.indexOf(0) < 0) { batch.merge(id, delivered, Boolean::logicalOr); }
         if (batch.size() == BATCH) {
             flush();
         }
@@ -92,8 +92,8 @@ final class ArrivedIds {
 
     private void flush() {
         try {
-            insert.setObject(1, batch.stream().map(seen -> seen.id().toString()).toArray(String[]::new));
-            insert.setObject(2, batch.stream().map(seen -> !seen.deadLetter()).toArray(Boolean[]::new));
+            insert.setObject(1, batch.keySet().toArray(String[]::new));
+            insert.setObject(2, batch.values().toArray(Boolean[]::new));
             insert.executeUpdate();
             batch.clear();
         } catch (SQLException e) {

@@ -1,74 +1,44 @@
 package io.outboxcdc.cli.slot;
 
-import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.slot.Situation.Reader;
+import io.outboxcdc.cli.arguments.ConnectArgument;
+import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.monitor.core.ConnectorFacts;
-import io.outboxcdc.monitor.core.Reading;
-import io.outboxcdc.monitor.core.StoredOffset;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-
 import java.util.Map;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import java.util.Optional;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.monitor.core.Reading;
+import io.outboxcdc.cli.slot.Situation.Reader;
+import io.outboxcdc.monitor.core.StoredOffset;
 
 /** The connector that reads a slot. */
 final class ConnectorArgument {
+@Mixin private ConnectArgument connect = new ConnectArgument();
 
-    @Spec(Spec.Target.MIXEE)
-    private @Nullable CommandSpec command;
+@Option(names = "--connector", paramLabel = "NAME", defaultValue = "outbox", description = "Connector that reads the slot (default: ${DEFAULT-VALUE}).")
+private String connector = "";
 
-    @Mixin
-    private ConnectArgument connect = new ConnectArgument();
+boolean isGiven() { return connect.isGiven(); }
 
-    @Option(
-            names = "--connector",
-            paramLabel = "NAME",
-            defaultValue = "outbox",
-            description = "The connector that reads the slot (default: ${DEFAULT-VALUE}).")
-    private String connector = "";
+String name() { return connector; }
 
-    @Option(
-            names = "--without-connector",
-            description = "In place of --connect-url: no connector reads the slot any more, nor will one.")
-    private boolean without;
+ConnectClient client() { return connect.client(); }
 
-    /**
-     * The connector as it is now; empty when the user says that there is none.
-     *
-     * @throws CommandFailure when it is not there, or cannot be asked
-     */
-    Optional<Reader> read() {
-        if (without == connect.isGiven()) {
-            throw UsageError.of(
-                    command,
-                    "give --connect-url, so that the connector and its offset can be looked at, or --without-connector.");
-        }
-        if (without) {
-            return Optional.empty();
-        }
-        Reading<Map<String, ConnectorFacts>> reading = connect.reader(connector).read();
-        Map<String, ConnectorFacts> all = reading.value()
-                .orElseThrow(() -> new CommandFailure(reading.reason().orElse("") + ". Nothing is done."));
-        ConnectorFacts found = all.get(connector);
-        if (found == null) {
-            throw new CommandFailure(
-                    "There is no connector " + connector + " at " + connect.url() + ". Its offset can be kept"
-                            + " nevertheless, and is seen only while there is one: create it with \"initial_state\": \"STOPPED\", or"
-                            + " give --without-connector when none will read this slot again.");
-        }
-        return Optional.of(reader(found));
-    }
+Pipeline pipeline() { return Pipeline.of(client().config(connector).orElseThrow(this::missing)); }
 
-    private static Reader reader(ConnectorFacts found) {
-        Optional<StoredOffset> offset = found.offset()
-                .value()
-                .orElseThrow(() -> new CommandFailure("The offset of connector " + found.name() + " cannot be read: "
-                        + found.offset().reason().orElse("") + ". Nothing is done."));
-        return Reader.of(found, offset);
-    }
+/** The connector's current state and offset. */
+Reader read() {
+Reading<Map<String, ConnectorFacts>> reading = connect.reader(connector).read();
+ConnectorFacts found = reading.value().orElseThrow(() -> new CommandFailure(reading.reason().orElse("") + ".")).get(connector);
+if (found == null) { throw missing(); }
+Optional<StoredOffset> offset = found.offset().value().orElseThrow(() -> new CommandFailure("Cannot read the offset of connector " + connector + ": " + found.offset().reason().orElse("") + "."));
+return Reader.of(found, offset);
+}
+
+private CommandFailure missing() {
+return new CommandFailure("There is no connector " + connector + " at " + connect.url() + ". Check --connector. Connect keeps the offsets of"
++ " a deleted connector; to inspect them, create it with \"initial_state\": \"STOPPED\".");
+}
 }

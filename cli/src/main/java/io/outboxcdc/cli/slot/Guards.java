@@ -11,7 +11,9 @@ import java.util.Optional;
 /** Why a deed is refused. All reasons at once; each says what was found and what to do. */
 public final class Guards {
 
-    private final String name;
+    static final String SNAPSHOT = "without an offset the connector takes a snapshot, which duplicates or skips replayed events." + " Set snapshot.mode=no_data first.";
+
+private final String name;
     private final Situation situation;
     private final List<String> problems = new ArrayList<>();
 
@@ -24,8 +26,7 @@ public final class Guards {
     public static List<String> problems(String name, Situation situation, Deed deed, Loss loss) {
         if (situation.slot().filter(slot -> !slot.logical()).isPresent()) {
             return List.of("slot " + name
-                    + " is a physical one: it belongs to a standby, not to a connector. Start the standby, or,"
-                    + " if it never comes back: SELECT pg_drop_replication_slot('" + name + "')");
+                    + " is a physical slot, which belongs to a standby. Start the standby, or if it is gone for good: SELECT pg_drop_replication_slot('" + name + "')");
         }
         Guards guards = new Guards(name, situation);
         guards.server();
@@ -44,22 +45,26 @@ public final class Guards {
         return List.copyOf(guards.problems);
     }
 
-    private void server() {
+    static String howToStop(Reader reader) {
+return "Stop it with PUT /connectors/" + reader.name() + "/stop. Strimzi undoes that: set spec.state: stopped on the KafkaConnector instead.";
+}
+
+private void server() {
         if (situation.server().standby()) {
-            problems.add("the server is a standby, and its slots are copies. Give the primary's address.");
+            problems.add("the server is a standby, and its slots are copies. Connect to the primary.");
         }
     }
 
     private void reader(Reader reader) {
         if (!reader.slot().equals(name)) {
             problems.add("connector " + reader.name() + " reads slot " + reader.slot() + ", not " + name
-                    + ". Give the connector of this slot.");
+                    + ". Check --connector.");
         }
         String database = situation.server().database();
         reader.database()
                 .filter(named -> !named.equals(database))
                 .ifPresent(named -> problems.add("connector " + reader.name() + " reads database " + named + ", not "
-                        + database + ": its offset says nothing of this slot. Give the connector of this slot."));
+                        + database + ". Check --connector and --jdbc-url."));
         situation
                 .delivered()
                 .filter(offset -> offset.isAfter(situation.server().end()))
@@ -68,9 +73,9 @@ public final class Guards {
                         + situation.server().end()
                         + ": it reads another server, or this one was restored. Find out which, or delete the offset: DELETE"
                         + " /connectors/" + reader.name() + "/offsets"));
-        if (!reader.state().equals("STOPPED") || reader.tasks() > 0) {
+        if (!reader.isStopped()) {
             problems.add("connector " + reader.name() + " is " + reader.state() + " with " + reader.tasks()
-                    + " task(s). Stop it: PUT /connectors/" + reader.name() + "/stop");
+                    + " task(s). " + howToStop(reader));
         }
     }
 
@@ -90,10 +95,10 @@ public final class Guards {
         }
         slot.reader()
                 .ifPresent(pid -> problems.add("slot " + name + " is in use by process " + pid
-                        + ". Stop its reader; a dead one is let go after wal_sender_timeout, or by SELECT"
+                        + ". Stop that client. A dead client is disconnected after wal_sender_timeout, or by SELECT"
                         + " pg_terminate_backend(" + pid + ")."));
         if (slot.copy()) {
-            problems.add("slot " + name + " is a copy of the primary's. Do it there.");
+            problems.add("slot " + name + " is synchronized from the primary. Run the command there.");
         }
     }
 
@@ -103,43 +108,42 @@ public final class Guards {
             return;
         }
         if (slot.get().lost()) {
-            problems.add("slot " + name + " is lost and cannot be moved. Make it anew: outboxctl slot recreate");
+            problems.add("slot " + name + " is lost and cannot be moved. Run outboxctl slot recover.");
             return;
         }
         Lsn confirmed = slot.get().confirmed().orElse(to);
         if (to.equals(confirmed)) {
-            problems.add("slot " + name + " stands at " + to + " already: there is nothing to do.");
+            problems.add("slot " + name + " is at " + to + " already: there is nothing to do.");
         } else if (!to.isAfter(confirmed)) {
             problems.add(
                     "slot " + name + " has confirmed " + confirmed + " already, and cannot go back to " + to + ".");
         }
         if (to.isAfter(situation.server().end())) {
             problems.add(
-                    "the WAL ends at " + situation.server().end() + ", before " + to + ". Give a position up to it.");
+                    "the WAL ends at " + situation.server().end() + ", before " + to + ". Choose an earlier position.");
         }
-        situation.delivered().filter(to::isAfter).ifPresent(offset -> forget(offset, "beyond which the slot would go"));
+        situation.delivered().filter(to::isAfter).ifPresent(offset -> forget(offset, "which is before the target"));
     }
 
     private void recreate(Deed.Recreate deed) {
         if (!situation.server().prepared().isEmpty()) {
             problems.add(
-                    "a new slot waits for all transactions that are open, and these are prepared and were forgotten: "
+                    "these prepared transactions would block the creation of a slot: "
                             + String.join(", ", situation.server().prepared())
                             + ". End each in its database: COMMIT PREPARED or ROLLBACK PREPARED.");
         }
         if (deed.sendAgainSince().isPresent() && situation.publication().isEmpty()) {
-            problems.add("nobody knows which publication slot " + name
-                    + " reads. Give --connect-url, so that its connector can be asked.");
+            problems.add("the publication of slot " + name
+                    + " is unknown. Pass --connect-url.");
         }
-        situation.delivered().ifPresent(offset -> forget(offset, "which means nothing to a new slot"));
+        situation.delivered().ifPresent(offset -> forget(offset, "which is invalid for a new slot"));
     }
 
     /** Upkeep would take the events that are to be sent again for delivered ones. */
     private void registry() {
         if (!situation.server().mayRegister()) {
             problems.add(
-                    "this login may not change public.outbox_slot, which keeps upkeep from removing the events. Log in as a"
-                            + " member of outbox_owner that has REPLICATION, or as a superuser.");
+                    "this role cannot update the slot registry (outbox_slot), which protects undelivered rows from retention. Log in" + " as a member of the outbox's owner role with REPLICATION, or as a superuser.");
         }
     }
 
@@ -147,7 +151,7 @@ public final class Guards {
     private void forget(Lsn offset, String why) {
         String connector = situation.reader().map(Reader::name).orElse("");
         problems.add("Kafka Connect stores offset " + offset + " for connector " + connector + ", " + why
-                + ": at its next start the connector would fail, or skip events in silence. Delete it while the connector is"
+                + ": at its next start the connector would fail or silently skip events. Delete it while the connector is"
                 + " stopped: DELETE /connectors/" + connector + "/offsets");
     }
 }

@@ -61,6 +61,6 @@ public record Loss(long bytes, Optional<Count> count, String uncounted, Optional
             return count.map(Count::toString).orElse("events that cannot be counted (" + uncounted + ")") + in;
         }
         return "only those that were written before " + sentAgainSince.get() + " or are not in the outbox ("
-                + count.map(found -> "of " + found + in).orElse("nobody can count them: " + uncounted) + ")";
+                + count.map(found -> "of " + found + in).orElse("count unknown: " + uncounted) + ")";
     }
 }

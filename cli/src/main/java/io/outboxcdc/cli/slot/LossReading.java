@@ -41,15 +41,15 @@ public final class LossReading {
             SELECT count(*) AS events, (SELECT count(*) FROM changes) AS changes
             FROM changes JOIN undelivered USING (xid)
             WHERE kind = ascii('I') OR kind = ascii('M') AND ? <> ''
-                AND substring(data FROM 11 FOR length(?) + 1) = convert_to(?, 'UTF8') || '\\000'::bytea
+                AND substring(data FROM 11 FOR octet_length(convert_to(?, 'UTF8')) + 1) = convert_to(?, 'UTF8') || '\\000'::bytea
             """.formatted(Pgoutput.COMMITTED_AFTER);
 
     /** Where nothing is sent again. */
     private static final Loss MEANWHILE =
-            new Loss(0, Optional.empty(), "what is committed while the slot is made is not in it");
+            new Loss(0, Optional.empty(), "commits during the recreation are skipped");
 
     /** The slot's own WAL says nothing of these, and sending again ends the note that keeps their rows. */
-    private static final Loss OWED = new Loss(0, Optional.empty(), "the slot owes events of an earlier fault");
+    private static final Loss OWED = new Loss(0, Optional.empty(), "a replay is pending from an earlier failure");
 
     private final Connection connection;
     private final String name;
@@ -76,7 +76,7 @@ public final class LossReading {
 
     private Loss undelivered(Situation situation, Deed deed) throws SQLException {
         if (situation.slot().isEmpty()) {
-            return new Loss(0, Optional.empty(), "there is no slot, and nobody knows what it had delivered");
+            return new Loss(0, Optional.empty(), "the slot is missing");
         }
         Slot slot = situation.slot().get();
         Lsn end = deed instanceof Deed.Advance advance
@@ -91,7 +91,7 @@ public final class LossReading {
             return new Loss(
                     end.bytesSince(from),
                     deed instanceof Deed.Drop ? Loss.NONE.count() : Optional.empty(),
-                    "the server has dropped it");
+                    "the server has removed the WAL");
         }
         if (!end.isAfter(confirmed)) {
             return Loss.NONE;

@@ -22,7 +22,7 @@ public final class OpenTransactions {
     private static final long POLL_MILLIS = 100;
 
     private static final String OPEN = """
-            SELECT l.transactionid::text, coalesce('prepared transaction ' || quote_literal(p.gid), 'that of process ' || l.pid)
+            SELECT l.transactionid::text, coalesce('prepared transaction ' || quote_literal(p.gid), 'process ' || l.pid)
             FROM pg_locks l LEFT JOIN pg_prepared_xacts p ON p.transaction = l.transactionid
             WHERE l.locktype = 'transactionid' AND l.mode = 'ExclusiveLock' AND l.granted
                 AND l.pid IS DISTINCT FROM pg_backend_pid()

@@ -98,15 +98,17 @@ public record Situation(Server server, Optional<Slot> slot, Optional<Reader> rea
 
         /** The slot that a configuration names. */
         public static String slot(Map<String, String> config) {
-            return config.getOrDefault("slot.name", DEFAULT_SLOT);
+            return config.getOrDefault("slot.name", DEFAULT_SLOT).trim();
         }
 
         /** The publication that a configuration names. */
         public static String publication(Map<String, String> config) {
-            return config.getOrDefault("publication.name", DEFAULT_PUBLICATION);
+            return config.getOrDefault("publication.name", DEFAULT_PUBLICATION).trim();
         }
 
-        /** Up to here Kafka has everything: a transaction that ends later may not be there. */
+        boolean isStopped() { return state.equals("STOPPED") && tasks == 0; }
+
+/** Up to here Kafka has everything: a transaction that ends later may not be there. */
         Optional<Lsn> delivered() {
             return offset.flatMap(found -> found.committed().or(found::processed));
         }

@@ -16,13 +16,7 @@ import java.util.concurrent.Callable;
 /** Gives up what a slot has not delivered, up to a position. */
 @Command(
         name = "advance",
-        description = {
-            "Moves a slot to a position, so that the server may remove the WAL before it.",
-            "Without --to: to the position that Kafka Connect has stored, up to which everything is in Kafka. What lies"
-                    + " between that and a later position is never delivered; the rows stay in the outbox, from where"
-                    + " they can be sent again.",
-            "The server removes the WAL after the next checkpoint. A crash before it undoes the move."
-        })
+        description = {"Advances a slot so that the server can remove WAL.", "The default target is the connector's stored offset, which loses nothing. A later position skips events;" + " their rows stay in the outbox for a replay.", "WAL is removed at the next checkpoint. A crash before then undoes the advance."})
 final class SlotAdvanceCommand implements Callable<Integer> {
 
     private static final String END = "end";
@@ -58,8 +52,7 @@ final class SlotAdvanceCommand implements Callable<Integer> {
         return new Deed.Advance(situation
                 .delivered()
                 .orElseThrow(
-                        () -> new CommandFailure("Kafka Connect has stored no offset for this slot, so nobody knows up"
-                                + " to where everything is in Kafka. Give a position: --to LSN")));
+                        () -> new CommandFailure("Kafka Connect has stored no offset for this slot, so no position is known to be safe. Pass one: --to LSN")));
     }
 
     /** The options that this deed needs beside those of all. */

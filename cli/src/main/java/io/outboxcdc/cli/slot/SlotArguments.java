@@ -1,5 +1,10 @@
 package io.outboxcdc.cli.slot;
 
+import java.util.ArrayList;
+import io.outboxcdc.cli.tables.MappedTable;
+import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.verify.Arrivals;
@@ -13,10 +18,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -26,12 +29,12 @@ import java.util.function.Function;
 final class SlotArguments {
 
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
-    private static final Duration OPEN_TRANSACTIONS = Duration.ofMinutes(5);
+    
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    @Parameters(index = "0", paramLabel = "SLOT", description = "The slot's name.")
+    @Parameters(index = "0", paramLabel = "SLOT", description = "Name of the replication slot.")
     private String slot = "";
 
     @Mixin
@@ -40,20 +43,28 @@ final class SlotArguments {
     @Mixin
     private ConnectorArgument connector = new ConnectorArgument();
 
-    @Option(names = "--accept-loss", description = "Do it although events are lost by it, or nobody can count them.")
+    @Option(names = "--without-connector", description = "Instead of --connect-url: no connector reads this slot, or will again.")
+private boolean withoutConnector;
+
+@Option(names = "--table", paramLabel = "TABLE", description = "With --without-connector: the slot's outbox table (default: public.outbox).")
+private List<String> tableNames = new ArrayList<>();
+
+@Option(names = "--accept-loss", description = "Proceed even if events are lost or cannot be counted.")
     private boolean acceptLoss;
 
-    @Option(names = "--confirm", paramLabel = "SLOT", description = "Do it. Repeat the slot's name.")
+    @Option(names = "--confirm", paramLabel = "SLOT", description = "Apply the change. Repeat the slot's name.")
     private @Nullable String confirm;
 
     @Option(
             names = "--server",
             paramLabel = "ID",
-            description = "Needed with --confirm: the server's identifier, as the run without --confirm has said it. On"
-                    + " another server nothing is done.")
+            description = "Required with --confirm: the system identifier that the dry run prints. Guards against the wrong server.")
     private @Nullable String server;
 
-    /** For a deed that sends nothing again. */
+    /** Prepares to read the topics of these tables. */
+interface Kafka { Arrivals arrivals(OutboxTables tables, Connection connection) throws SQLException; }
+
+/** For a deed that sends nothing again. */
     int run(Function<Situation, Deed> wanted) throws InterruptedException {
         return run(wanted, Optional.empty());
     }
@@ -65,57 +76,48 @@ final class SlotArguments {
      * @param arrivals what need not be sent again; empty where Kafka is not asked
      * @return the exit code
      */
-    int run(Function<Situation, Deed> wanted, Optional<Arrivals> arrivals) throws InterruptedException {
-        checkConfirmation();
-        PrintWriter out = spec().commandLine().getOut();
-        PostgresAddress address = database.address();
-        Optional<Situation.Reader> reader = connector.read();
-        try (Connection connection = address.connect()) {
-            SlotDatabase slotDatabase = new SlotDatabase(connection, slot);
-            Situation found = slotDatabase.read(reader);
-            Deed deed = wanted.apply(found);
-            Loss loss = new LossReading(connection, slot).of(found, deed);
-            SlotReport report = new SlotReport(out, slot);
-            report.found(address, found);
-            report.cost(deed, found, loss);
-            refuse(found, deed, loss);
-            Redelivery redelivery =
-                    new Redelivery(connection, slot, found.server().oldestOpen());
-            Optional<Instant> again =
-                    deed instanceof Deed.Recreate recreate ? recreate.sendAgainSince() : Optional.empty();
-            boolean refuses = false;
-            if (again.isPresent()) {
-                Optional<List<String>> topics = leaveOut(redelivery, arrivals, again.get());
-                Redelivery.Rehearsal rehearsal = redelivery.rehearse(again.get());
-                report.sendsAgain(rehearsal, topics);
-                refuses = !rehearsal.refused().isEmpty();
-            }
-            if (confirm == null) {
-                report.dryRun(spec(), deed, found, !loss.isNone() || refuses);
-                return 0;
-            }
-            if (refuses && !acceptLoss) {
-                throw new CommandFailure(
-                        "Slot " + slot + " is left as it is: the outbox refuses the events named above, and"
-                                + " they would not be sent again. Change its rules, or give --accept-loss.");
-            }
-            if (deed instanceof Deed.Recreate) {
-                awaitOpenTransactions(connection, report);
-                // Minutes may have passed, in which somebody has started the connector.
-                refuse(slotDatabase.read(connector.read()), deed, loss);
-            }
-            slotDatabase.log(deed, found, loss);
-            if (again.isPresent()) {
-                report.replaces();
-            }
-            slotDatabase.perform(deed, found, loss);
-            if (again.isPresent()) {
-                String publication = found.publication().orElseThrow();
-                report.sentAgain(sendAgain(redelivery, again.get(), publication, address));
-            }
-            report.done(deed, slotDatabase.read(reader), loss);
-            return 0;
-        } catch (SQLException e) {
+    int run(Function<Situation, Deed> wanted, Optional<Kafka> arrivals) throws InterruptedException {
+checkConfirmation();
+PostgresAddress address = database.address();
+Optional<Situation.Reader> reader = reader();
+OutboxTables tables = new OutboxTables(reader.map(each -> connector.pipeline()).filter(pipeline -> !pipeline.routers().isEmpty()), tableNames);
+try (Connection connection = address.connect()) {
+SlotDatabase slotDatabase = new SlotDatabase(connection, slot, tableNames.isEmpty() ? tables.routed(connection) : tables.selected(connection).stream().map(MappedTable::id).toList());
+Situation found = slotDatabase.read(reader);
+Deed deed = wanted.apply(found);
+Loss loss = new LossReading(connection, slot).of(found, deed);
+SlotReport report = new SlotReport(spec().commandLine().getOut(), slot);
+report.found(address, found);
+report.cost(deed, found, loss);
+refuse(found, deed, loss);
+
+Optional<SlotChange.Replay> replay = Optional.empty();
+boolean refuses = false;
+if (deed instanceof Deed.Recreate recreate && recreate.sendAgainSince().isPresent()) {
+Instant since = recreate.sendAgainSince().get();
+Redelivery redelivery = new Redelivery(connection, slot, found.server().oldestOpen(), tables.selected(connection));
+Optional<List<String>> topics = arrivals.isEmpty() ? Optional.empty() : Optional.of(redelivery.leaveOut(arrivals.get().arrivals(tables, connection), since));
+Redelivery.Rehearsal rehearsal = redelivery.rehearse(since);
+report.sendsAgain(rehearsal, topics);
+tables.connector().filter(Pipeline::takesSnapshot).ifPresent(pipeline -> report.warn(Guards.SNAPSHOT));
+refuses = !rehearsal.refused().isEmpty();
+replay = Optional.of(() -> redelivery.perform(since, found.publication().orElseThrow(), address));
+}
+if (confirm == null) {
+report.dryRun(deed, found, !loss.isNone() || refuses);
+return 0;
+}
+if (refuses && !acceptLoss) {
+throw new CommandFailure("Slot " + slot + " is unchanged: the outbox rejects the events listed above. Change its constraints, or pass --accept-loss.");
+}
+SlotChange change = new SlotChange(slot, slotDatabase, this::reader, report);
+if (deed instanceof Deed.Recreate) { change.awaitOpenTransactions(connection); }
+change.apply(deed, found, loss, replay);
+report.done(deed, slotDatabase.read(reader), loss);
+return 0;
+} catch (CannotVerifyException e) {
+throw new CommandFailure("Slot " + slot + " is unchanged. " + e.getMessage() + "\nWithout --bootstrap-servers and --kafka-config, events that Kafka already has are replayed too.", e);
+} catch (SQLException e) {
             throw new CommandFailure(
                     "Slot " + slot + " in " + address + ": " + e.getMessage()
                             + (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())
@@ -125,56 +127,28 @@ final class SlotArguments {
         }
     }
 
-    private Optional<List<String>> leaveOut(Redelivery redelivery, Optional<Arrivals> arrivals, Instant since)
-            throws SQLException, InterruptedException {
-        try {
-            return arrivals.isEmpty() ? Optional.empty() : Optional.of(redelivery.leaveOut(arrivals.get(), since));
-        } catch (CannotVerifyException e) {
-            throw new CommandFailure(
-                    "Slot " + slot + " is left as it is. " + e.getMessage()
-                            + "\nWithout --bootstrap-servers and --kafka-config all events since then are sent again, also those that Kafka has.",
-                    e);
-        }
-    }
+    private Optional<Situation.Reader> reader() {
+if (withoutConnector ? spec().commandLine().getParseResult().hasMatchedOption("--connect-url") : !connector.isGiven()) {
+throw UsageError.of(command, "pass either --connect-url, to check the connector and its offset, or --without-connector.");
+}
+if (!withoutConnector && !tableNames.isEmpty()) {
+throw UsageError.of(command, "--table requires --without-connector. Otherwise the connector names the tables.");
+}
+return withoutConnector ? Optional.empty() : Optional.of(connector.read());
+}
 
-    private void awaitOpenTransactions(Connection connection, SlotReport report)
-            throws SQLException, InterruptedException {
-        List<String> open = OpenTransactions.await(connection, OPEN_TRANSACTIONS, report::waitsFor);
-        if (!open.isEmpty()) {
-            throw new CommandFailure(
-                    "Slot " + slot + " is left as it is: a new one would have to wait for transactions that are open"
-                            + " for more than " + OPEN_TRANSACTIONS.toMinutes() + " minutes: " + String.join(", ", open)
-                            + ". End them, or run this again when they have ended.");
-        }
-    }
-
-    private long sendAgain(Redelivery redelivery, Instant since, String publication, PostgresAddress address) {
-        try (Connection other = address.connect()) {
-            return redelivery.perform(since, publication, other);
-        } catch (SQLException e) {
-            throw new CommandFailure(
-                    "Slot " + slot + " was made anew, and then no event could be sent again: " + e.getMessage()
-                            + "\nWhat the former slot had not delivered is in the outbox alone. Leave the connector stopped, and run the"
-                            + " same command again.",
-                    e);
-        }
-    }
-
-    private void refuse(Situation found, Deed deed, Loss loss) {
-        List<String> problems = Guards.problems(slot, found, deed, loss);
-        if (!problems.isEmpty()) {
-            throw new CommandFailure("Slot " + slot + " is left as it is:\n  " + String.join("\n  ", problems));
-        }
-        if (confirm == null) {
+private void refuse(Situation found, Deed deed, Loss loss) {
+SlotChange.refuse(slot, Guards.problems(slot, found, deed, loss));
+if (confirm == null) {
             return;
         }
         if (!found.server().identifier().equals(server)) {
-            throw new CommandFailure("Slot " + slot + " is left as it is: this is server "
+            throw new CommandFailure("Slot " + slot + " is unchanged: this is server "
                     + found.server().identifier() + ", not " + server + ". Run it without --confirm first.");
         }
         if (!loss.isNone() && !acceptLoss) {
-            throw new CommandFailure("Slot " + slot + " is left as it is: " + loss
-                    + " would be lost. If that is meant, give" + " --accept-loss.");
+            throw new CommandFailure("Slot " + slot + " is unchanged: " + loss
+                    + " would be lost. To proceed, pass --accept-loss.");
         }
     }
 
@@ -182,11 +156,11 @@ final class SlotArguments {
         if (confirm != null && !confirm.equals(slot)) {
             throw new ParameterException(
                     spec().commandLine(),
-                    "--confirm is '" + confirm + "', and the slot is '" + slot + "'. Nothing is done.");
+                    "--confirm is '" + confirm + "', and the slot is '" + slot + "'. Nothing was changed.");
         }
         if (confirm != null && server == null) {
             throw new ParameterException(
-                    spec().commandLine(), "--confirm needs --server, as the run without --confirm says it.");
+                    spec().commandLine(), "--confirm requires --server. Run without --confirm to get its value.");
         }
     }
 

@@ -1,7 +1,13 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.catalog.CatalogReader;
+import java.util.Comparator;
+import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.cli.tables.Sql;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.slot.Situation.Server;
 import io.outboxcdc.cli.slot.Situation.Slot;
+import io.outboxcdc.cli.slot.SlotRegistry.Registration;
 import io.outboxcdc.monitor.core.Lsn;
 import org.jspecify.annotations.Nullable;
 
@@ -29,32 +35,25 @@ public final class SlotDatabase {
                 CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END::text
                     AS wal_end,
                 pg_snapshot_xmin(pg_current_snapshot())::text::bigint AS oldest_open,
-                coalesce(has_table_privilege(to_regclass('public.outbox_slot'), 'UPDATE'), true) AS may_register,
                 ARRAY(SELECT gid FROM pg_prepared_xacts WHERE prepared < now() - interval '1 minute' ORDER BY prepared)
-                    AS prepared,
-                to_regclass('public.outbox_slot') IS NOT NULL AS registry
+                    AS prepared
             """;
 
-    private static final String SLOT = """
-            SELECT slot_type = 'logical' AS logical, coalesce(database, '') AS database, active_pid,
-                coalesce(wal_status, '') = 'lost' OR %s AS lost, restart_lsn::text AS restart,
-                confirmed_flush_lsn::text AS confirmed, %s AS failover, %s AS copy
-            FROM pg_replication_slots WHERE slot_name = ?
-            """;
-
-    private static final String MAY_NOTE = """
-            SELECT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('public.outbox_slot')
-                AND attname = 'unread_lsn' AND has_column_privilege(attrelid, attnum, 'UPDATE'))
-            """;
-
-    private record Registration(String publication, Lsn at, boolean owesEvents) {}
+    
 
     private final Connection connection;
     private final String name;
     private final int version;
+private final List<TableId> outboxes;
+private final SlotRegistry registry;
 
     /** The slot {@code name}, over a connection in auto-commit mode. */
-    public SlotDatabase(Connection connection, String name) throws SQLException {
+    public SlotDatabase(Connection connection, String name) throws SQLException { this(connection, name, List.of(OutboxTables.DEFAULT_TABLE)); }
+
+/** The same for a slot that reads these tables instead of {@code public.outbox}. */
+public SlotDatabase(Connection connection, String name, List<TableId> outboxes) throws SQLException {
+this.outboxes = outboxes;
+this.registry = SlotRegistry.of(connection, name, outboxes);
         this.connection = connection;
         this.name = name;
         this.version = connection.getMetaData().getDatabaseMajorVersion();
@@ -77,14 +76,13 @@ public final class SlotDatabase {
             set(message, 2, deed, from, to, loss);
             message.execute();
         }
-        if (!isTrue("SELECT coalesce(has_table_privilege(to_regclass('public.outbox_slot_log'), 'INSERT'), false)")) {
-            return;
-        }
-        try (PreparedStatement row = connection.prepareStatement("INSERT INTO public.outbox_slot_log"
-                + " (action, slot_name, from_lsn, to_lsn, lost) VALUES (?, ?, ?::pg_lsn, ?::pg_lsn, ?)")) {
-            set(row, 1, deed, from, to, loss);
-            row.execute();
-        }
+        for (TableId outbox : outboxes) {
+TableId log = Sql.related(outbox, "slot_log");
+if (Sql.exists(connection, log, "to_lsn") && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'INSERT')", log.sql())) {
+try (PreparedStatement row = connection.prepareStatement("INSERT INTO " + log.sql() + " (action, slot_name, from_lsn, to_lsn, lost) VALUES (?, ?, ?::pg_lsn, ?::pg_lsn, ?)")) {
+set(row, 1, deed, from, to, loss);
+row.execute();
+} } }
     }
 
     private void set(
@@ -101,22 +99,21 @@ public final class SlotDatabase {
     public void perform(Deed deed, Situation situation, Loss loss) throws SQLException {
         if (deed instanceof Deed.Advance advance) {
             if (!loss.isNone()) {
-                oweEvents();
+                registry.markReplayPending();
             }
             advance(advance.to());
             return;
         }
         // Whoever may only drop it leaves that to upkeep, which sees that the slot is gone, or another one.
         if (deed instanceof Deed.Recreate || situation.server().mayRegister()) {
-            oweEvents();
+            registry.markReplayPending();
         }
         if (situation.slot().isPresent()) {
-            execute("SELECT pg_drop_replication_slot(?)", name);
+            Sql.execute(connection, "SELECT pg_drop_replication_slot(?)", name);
         }
         if (deed instanceof Deed.Recreate) {
             boolean failover = situation.slot().map(Slot::failover).orElse(true);
-            execute(
-                    "SELECT pg_create_logical_replication_slot(?, 'pgoutput'"
+            Sql.execute(connection, "SELECT pg_create_logical_replication_slot(?, 'pgoutput'"
                             + (version >= FAILOVER_SINCE ? ", failover => " + failover : "") + ")",
                     name);
         }
@@ -126,10 +123,8 @@ public final class SlotDatabase {
     private void advance(Lsn to) throws SQLException {
         connection.setAutoCommit(false);
         try {
-            if (isTrue(MAY_NOTE)) {
-                execute("UPDATE public.outbox_slot SET unread_lsn = NULL WHERE slot_name = ?", name);
-            }
-            execute("SELECT pg_replication_slot_advance(?, ?::pg_lsn)", name, to.toString());
+            registry.noteAdvance();
+            Sql.execute(connection, "SELECT pg_replication_slot_advance(?, ?::pg_lsn)", name, to.toString());
             connection.commit();
         } finally {
             connection.rollback();
@@ -137,17 +132,13 @@ public final class SlotDatabase {
         }
     }
 
-    private void oweEvents() throws SQLException {
-        if (isTrue("SELECT to_regclass('public.outbox_slot') IS NOT NULL")) {
-            execute("UPDATE public.outbox_slot SET owes_events = true WHERE slot_name = ?", name);
-        }
-    }
+    SlotRegistry registry() { return registry; }
 
     private Server server() throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(SERVER);
                 ResultSet row = query.executeQuery()) {
             row.next();
-            Optional<Registration> registration = row.getBoolean("registry") ? registration() : Optional.empty();
+            Optional<Registration> registration = registry.read().stream().max(Comparator.comparing(Registration::replayPending));
             return new Server(
                     row.getString("identifier"),
                     row.getString("database"),
@@ -155,71 +146,15 @@ public final class SlotDatabase {
                     version,
                     Lsn.parse(row.getString("wal_end")),
                     row.getLong("oldest_open"),
-                    row.getBoolean("may_register"),
+                    registry.isWritable(),
                     List.of((String[]) row.getArray("prepared").getArray()),
                     registration.map(Registration::publication),
                     registration.map(Registration::at),
-                    registration.filter(Registration::owesEvents).isPresent());
-        }
-    }
-
-    private Optional<Registration> registration() throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(
-                "SELECT publication_name, registered_lsn::text, (to_jsonb(r) ->> 'owes_events')::boolean"
-                        + " FROM public.outbox_slot AS r WHERE slot_name = ?")) {
-            query.setString(1, name);
-            try (ResultSet row = query.executeQuery()) {
-                return row.next()
-                        ? Optional.of(
-                                new Registration(row.getString(1), Lsn.parse(row.getString(2)), row.getBoolean(3)))
-                        : Optional.empty();
-            }
+                    registration.filter(Registration::replayPending).isPresent());
         }
     }
 
     private Optional<Slot> slot() throws SQLException {
-        boolean failovers = version >= FAILOVER_SINCE;
-        try (PreparedStatement query = connection.prepareStatement(SLOT.formatted(
-                failovers ? "invalidation_reason IS NOT NULL" : "false",
-                failovers ? "failover" : "false",
-                failovers ? "synced" : "false"))) {
-            query.setString(1, name);
-            try (ResultSet row = query.executeQuery()) {
-                if (!row.next()) {
-                    return Optional.empty();
-                }
-                int pid = row.getInt("active_pid");
-                Optional<Integer> reader = row.wasNull() ? Optional.empty() : Optional.of(pid);
-                return Optional.of(new Slot(
-                        row.getBoolean("logical"),
-                        row.getString("database"),
-                        reader,
-                        row.getBoolean("lost"),
-                        row.getBoolean("failover"),
-                        row.getBoolean("copy"),
-                        lsn(row.getString("restart")),
-                        lsn(row.getString("confirmed"))));
-            }
-        }
-    }
-
-    private static Optional<Lsn> lsn(@Nullable String text) {
-        return Optional.ofNullable(text).map(Lsn::parse);
-    }
-
-    private boolean isTrue(String query) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(query);
-                ResultSet row = statement.executeQuery()) {
-            return row.next() && row.getBoolean(1);
-        }
-    }
-
-    private void execute(String sql, String... values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            for (int index = 0; index < values.length; index++) {
-                statement.setString(index + 1, values[index]);
-            }
-            statement.execute();
-        }
-    }
+return new CatalogReader(connection).slot(name).map(slot -> new Slot(slot.logical(), slot.database(), slot.activePid(), slot.lost(), slot.failover(), slot.synced(), slot.restart().map(lsn -> new Lsn(lsn.asLong())), slot.confirmed().map(lsn -> new Lsn(lsn.asLong()))));
+}
 }

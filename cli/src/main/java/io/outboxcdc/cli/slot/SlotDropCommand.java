@@ -8,11 +8,7 @@ import java.util.concurrent.Callable;
 /** Removes a slot. */
 @Command(
         name = "drop",
-        description = {
-            "Drops a slot, so that the server keeps no WAL for it any more. What it has not delivered is never delivered.",
-            "The offset that Kafka Connect has stored is left alone: with it, a connector that is started finds no slot and"
-                    + " fails; without it, it would make a new one in silence."
-        })
+        description = {"Drops a slot and releases its WAL. Its undelivered events are skipped.", "Keeps the connector's stored offset, so that a restarted connector fails instead of silently creating a new slot."})
 final class SlotDropCommand implements Callable<Integer> {
 
     @Mixin

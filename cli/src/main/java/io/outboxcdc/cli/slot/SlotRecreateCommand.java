@@ -1,5 +1,7 @@
 package io.outboxcdc.cli.slot;
 
+import java.util.Properties;
+import java.util.stream.Stream;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.TimeText;
 import io.outboxcdc.cli.arguments.TopicArguments;
@@ -20,25 +22,18 @@ import java.util.concurrent.Callable;
 /** Makes a slot anew. */
 @Command(
         name = "recreate",
-        description = {
-            "Makes a slot anew at the end of the WAL, in place of one that is lost or gone, and notes in outbox_slot that it owes"
-                    + " events: until they were sent again, upkeep removes nothing.",
-            "Waits for all transactions that have written and are still open; the former slot stays until they have ended."
-        })
+        description = {"Recreates a slot at the end of the WAL. Retention deletes nothing until the skipped events are replayed.", "Waits for open write transactions first; the old slot stays until they end."})
 final class SlotRecreateCommand implements Callable<Integer> {
 
     @Mixin
     private SlotArguments arguments = new SlotArguments();
 
     @Option(
-            names = "--send-again-since",
+            names = {"--replay-since", "--send-again-since"},
             paramLabel = "TIME",
             description =
-                    "Send the events again that were written since then, in their order: 2026-11-30T12:00:00Z, or 2h"
-                            + " for two hours ago. Take the last one that is surely in Kafka, with a margin that is"
-                            + " longer than your longest transaction; with --bootstrap-servers those that Kafka has are left out,"
-                            + " and without it consumers drop them by their id. Writers wait"
-                            + " meanwhile. The slot is registered then too.")
+                    "Replay the events written since this time, in order: 2026-11-30T12:00:00Z, or 2h for two hours ago. Use the time"
++ " of the last delivered event minus your longest transaction. With --bootstrap-servers, events that Kafka" + " already has are skipped. Writers block during the replay.")
     private @Nullable String sendAgainSince;
 
     @Mixin
@@ -56,18 +51,14 @@ final class SlotRecreateCommand implements Callable<Integer> {
         return arguments.run(situation -> deed, arrivals());
     }
 
-    private Optional<Arrivals> arrivals() {
-        if (!kafka.areGiven()) {
-            return Optional.empty();
-        }
-        if (sendAgainSince == null) {
-            throw UsageError.of(
-                    command, "Kafka is asked only for what need not be sent again. Give --send-again-since too.");
-        }
-        return Optional.of(new Arrivals(
-                kafka.client(),
-                topics.topics(),
-                new VerifyProgress(command.commandLine().getErr())));
+    private Optional<SlotArguments.Kafka> arrivals() {
+if (sendAgainSince == null && Stream.of("--bootstrap-servers", "--kafka-config").anyMatch(command.commandLine().getParseResult()::hasMatchedOption)) {
+throw UsageError.of(command, "The Kafka options apply only with --replay-since.");
+}
+if (sendAgainSince == null || !kafka.areGiven()) { return Optional.empty(); }
+Properties client = kafka.client();
+VerifyProgress progress = new VerifyProgress(command.commandLine().getErr());
+return Optional.of((tables, connection) -> new Arrivals(client, tables.narrow(connection, topics.topics(tables.connector())), progress));
     }
 
     private Instant time(String text) {
@@ -75,11 +66,11 @@ final class SlotRecreateCommand implements Callable<Integer> {
         try {
             Instant since = TimeText.instant(text, now);
             if (since.isAfter(now)) {
-                throw new IllegalArgumentException("'" + text + "' is yet to come; it is " + now + ".");
+                throw new IllegalArgumentException("'" + text + "' is in the future; it is now " + now + ".");
             }
             return since;
         } catch (IllegalArgumentException e) {
-            throw UsageError.of(command, "--send-again-since: " + e.getMessage());
+            throw UsageError.of(command, "--replay-since: " + e.getMessage());
         }
     }
 }

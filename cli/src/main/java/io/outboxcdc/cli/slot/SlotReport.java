@@ -1,11 +1,12 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.cli.replay.ReplayQueue;
+import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.cli.slot.Situation.Slot;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.StoredOffset;
 import io.outboxcdc.monitor.core.Words;
 import io.outboxcdc.stack.PostgresAddress;
-import picocli.CommandLine.Model.CommandSpec;
 
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -16,10 +17,10 @@ import java.util.Optional;
 /** What a command about a slot says. */
 final class SlotReport {
 
-    private static final String SEND_AGAIN = "\"When a slot is lost or gone\" in sql/README.md";
+    
 
     private static final String ALL_OF_THEM =
-            ", also those that Kafka has; consumers drop them by their id. --bootstrap-servers leaves these out.";
+            ", including those that Kafka has. Deduplicate on the id header, or pass --bootstrap-servers to skip them.";
 
     private static final int MOST_REFUSALS = 20;
 
@@ -62,86 +63,78 @@ final class SlotReport {
         String what = deed instanceof Deed.Advance advance ? "advance to " + advance.to() : deed.word();
         Optional<Instant> again = loss.sentAgainSince();
         line("  " + what + "  "
-                + again.map(since -> "sends the events again that were written since " + since + ", and ")
+                + again.map(since -> "replays the events written since " + since + ", and ")
                         .orElse("")
                 + "loses " + loss);
         if (again.isPresent() && !loss.isNone()) {
-            line("  If any of these may be missing in Kafka, give an earlier time.");
+            line("  If any of these may be missing from Kafka, choose an earlier time.");
         } else if (!loss.isNone()) {
-            line("  Events that are lost stay in the outbox, unless they were deleted; how to send them again: "
-                    + SEND_AGAIN + ".");
+            line("  Skipped events stay in the outbox unless they were deleted. To replay them, run outboxctl slot recover.");
         }
         if (deed instanceof Deed.Drop
                 && situation.reader().isPresent()
                 && situation.delivered().isEmpty()) {
-            line("  Without a stored offset, a start of the connector makes a new slot in silence. Leave it stopped.");
+            line("  Without a stored offset, the connector silently creates a new slot when it starts. Keep it stopped.");
         }
         out.flush();
     }
 
     /** What is sent again when it is done; where no topics were read, all that the outbox has, delivered or not. */
     void sendsAgain(Redelivery.Rehearsal rehearsal, Optional<List<String>> topics) {
-        List<Redelivery.Refusal> refused = rehearsal.refused();
-        line("  Sends " + rehearsal.events() + " events again"
+        List<ReplayQueue.Refusal> refused = rehearsal.refused();
+        line("  Replays " + rehearsal.events() + " events"
                 + topics.map(SlotReport::which).orElse(ALL_OF_THEM));
         if (rehearsal.repeats() > 0) {
-            line("  Among them are " + rehearsal.repeats()
-                    + " that Kafka has: an earlier event of their aggregate is not there, or not"
-                    + " any more. That one comes late, and these are repeated behind it, so that the newest comes last."
-                    + " So it is from an id on that several rows share, since its records do not tell whose they are.");
+            line("  Kafka already has " + rehearsal.repeats() + " of them. They follow a missing event of their aggregate, or an id that several" + " rows share, and are duplicated so that the newest event comes last.");
         }
         if (!rehearsal.byCommit()) {
-            line("  Their order is that of created_at: the server does not keep the times of commits"
-                    + " (track_commit_timestamp). That is the order of an aggregate whose writers lock it first, where the column"
-                    + " defaults to clock_timestamp().");
+            line("  track_commit_timestamp is off, so they are ordered by creation time, or without one by generated id or transaction id." + " That is the commit order if writers lock the aggregate first.");
         }
         if (!refused.isEmpty()) {
-            line("  Cannot send " + refused.size()
-                    + ", which the outbox's rules refuse now (sql/README.md, Settings):");
-            refused.stream().limit(MOST_REFUSALS).forEach(event -> line("    " + event.id() + ": " + event.reason()));
+            line("  Cannot replay " + refused.size()
+                    + ", which violate the outbox's current constraints:");
+            refused.stream().limit(MOST_REFUSALS).forEach(event -> line("    " + TerminalText.line(event.id() + ": " + event.reason())));
         }
         out.flush();
     }
 
     private static String which(List<String> topics) {
         return topics.isEmpty()
-                ? ", which is all: no topic matches --topics."
+                ? ", which is all of them: no event topic was found."
                 : ": those that are not in " + String.join(", ", topics) + ".";
     }
 
     /** Whose transactions have to end first. */
     void waitsFor(List<String> open) {
-        line("Waits for open transactions to end: " + String.join(", ", open) + ".");
+        line("Waiting for open transactions to end: " + String.join(", ", open) + ".");
         out.flush();
     }
 
     /** That one may not stop here. */
     void replaces() {
         line(
-                "Makes the slot anew and sends the events again. If this ends before it says how many were sent, leave the connector"
-                        + " stopped and run the same again.");
+                "Recreating the slot and replaying. If this is interrupted, keep the connector stopped and rerun the command.");
         out.flush();
     }
 
     /** What was sent again. */
     void sentAgain(long events) {
-        line("Sent " + events + " events again.");
+        line("Replayed " + events + " events.");
         out.flush();
     }
 
     /** How to do what was only looked at. */
-    void dryRun(CommandSpec command, Deed deed, Situation situation, boolean loses) {
+    void dryRun(Deed deed, Situation situation, boolean loses) {
         List<String> options = new ArrayList<>(SlotAdvanceCommand.options(deed));
         if (loses) {
             options.add("--accept-loss");
         }
         options.addAll(List.of("--server", situation.server().identifier(), "--confirm", name));
-        line("Nothing was done. To do it, run the same with these options:");
-        line("  " + command.qualifiedName() + " " + name + " ... " + String.join(" ", options));
+        line("Nothing was changed. To proceed, rerun the command with these options:");
+        line("  " +  String.join(" ", options));
         if (deed instanceof Deed.Recreate) {
             line(
-                    "Leave the connector stopped until it is done: without a stored offset it would make a slot of its own, behind what"
-                            + " is missing.");
+                    "Keep the connector stopped until then: without a stored offset it creates its own slot and skips the missing events.");
         }
         out.flush();
     }
@@ -168,21 +161,22 @@ final class SlotReport {
         if (deed instanceof Deed.Recreate recreate) {
             return Optional.of(
                     recreate.sendAgainSince().isEmpty()
-                            ? "send again what is missing (" + SEND_AGAIN
-                                    + ", step 6), then DELETE FROM outbox_slot WHERE slot_name = '" + name
-                                    + "', apply 50_grants.sql, start the connector."
-                            : "start the connector. Then outboxctl verify says whether any event is still missing; where some"
-                                    + " were repeated, give it --at-least-once. An alert OutboxOffsetGap that ends about a minute after"
-                                    + " the start asks for nothing more.");
+                            ? "run outboxctl slot recover to replay the skipped events. After a manual replay instead, delete the slot's" + " row from outbox_slot, apply 50_grants.sql and resume the connector."
+: "resume the connector and run outboxctl verify, with --at-least-once if events were duplicated.");
         }
         return Optional.of(
                 loss.isNone()
-                        ? "start the connector."
-                        : "outboxctl slot recreate --send-again-since TIME, which sends again what was given up. Until then upkeep"
-                                + " removes nothing from the outbox.");
+                        ? "resume the connector."
+                        : "run outboxctl slot recover to replay the skipped events. Until then, retention deletes nothing.");
     }
 
-    private void line(String text) {
+    void resumed(Situation.Reader reader) {
+warn("connector " + reader.name() + " was resumed by something else. The replay is complete, and the connector will deliver it.");
+}
+
+void warn(String warning) { line("warning: " + warning); }
+
+private void line(String text) {
         out.println(text);
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.tail;
 
+import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
@@ -27,8 +28,6 @@ import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Shows what goes through a pipeline. */
 @Command(
@@ -51,7 +50,9 @@ public final class TailCommand implements Callable<Integer> {
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
 
-    @Mixin
+    @Mixin private PipelineArguments pipeline = new PipelineArguments();
+
+@Mixin
     private TopicArguments topics = new TopicArguments();
 
     @Option(names = "--from-beginning", description = "Begin with the oldest event that the topics hold.")
@@ -73,7 +74,7 @@ public final class TailCommand implements Callable<Integer> {
             throw UsageError.of(command, "--events is " + events + "; give a number of at least 1.");
         }
         Properties client = kafka.client();
-        EventTopics wanted = topics.topics();
+        EventTopics wanted = topics.topics(pipeline.read());
         PrintWriter out = command.commandLine().getOut();
         PrintWriter err = command.commandLine().getErr();
         LiveTable table = new LiveTable(out, LocalDate.now(zone));
@@ -88,10 +89,7 @@ public final class TailCommand implements Callable<Integer> {
             err.printf(
                     "Reading %s of %s at %s; Ctrl-C ends it.%n",
                     fromBeginning ? "all events" : "new events (--from-beginning: all)",
-                    Stream.of(wanted.events(), wanted.deadLetters())
-                            .map(String::valueOf)
-                            .distinct()
-                            .collect(Collectors.joining(" and ")),
+                    wanted,
                     client.getProperty(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG));
             err.flush();
             // checkError() reports a closed pipe, as after head(1) exits.

@@ -1,25 +1,37 @@
 package io.outboxcdc.cli.topics;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
-
-import java.nio.charset.StandardCharsets;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Optional;
-
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** Reads the headers that the router writes, whichever header converter they went through. */
 public final class HeaderText {
+public static final String ID = "id";
+public static final String ERROR_REASON = "outbox.error.reason";
 
-    private HeaderText() {}
+/** Marks a replayed event. It comes from the row's headers column, where names starting with {@code outbox.} are reserved. */
+public static final String REPLAY = "outbox-replay";
 
-    /** The last header of that name; empty when there is none, or null in it. */
-    public static Optional<String> of(Headers headers, String name) {
-        Header header = headers.lastHeader(name);
-        if (header == null || header.value() == null) {
-            return Optional.empty();
-        }
-        String text = new String(header.value(), StandardCharsets.UTF_8);
-        // Connect's JsonConverter as header converter puts it between quotes.
-        boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");
-        return Optional.of(quoted ? text.substring(1, text.length() - 1) : text);
-    }
+private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+private HeaderText() {}
+
+/** The last header of that name; empty when it is missing or null. */
+public static Optional<String> of(Headers headers, String name) {
+return Optional.ofNullable(headers.lastHeader(name)).map(Header::value).map(value -> unwrap(new String(value, UTF_8)));
+}
+
+/** Removes the quotes or the schema envelope that Connect's {@code JsonConverter} puts around a header or a key. */
+public static String unwrap(String text) {
+if (!text.startsWith("\"") && !text.startsWith("{\"schema\":")) { return text; }
+try {
+JsonNode json = JSON.readTree(text);
+JsonNode value = json.isObject() ? json.path("payload") : json;
+return value.isValueNode() ? unwrap(value.asText()) : text;
+} catch (JsonProcessingException notJson) { return text; }
+}
 }

@@ -1,7 +1,8 @@
 package io.outboxcdc.cli.verify;
 
+import java.util.function.BiConsumer;
+import io.outboxcdc.cli.topics.HeaderText;
 import io.outboxcdc.cli.topics.EventTopics;
-import io.outboxcdc.client.ledger.Sighting;
 import org.apache.kafka.common.TopicPartition;
 
 import java.time.Duration;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** The events and dead letters that a {@code read_committed} consumer finds in their topics. Not thread-safe. */
 public final class Arrivals {
@@ -35,15 +35,15 @@ public final class Arrivals {
      * @return the names of the event topics that were read, sorted
      * @throws CannotVerifyException when Kafka cannot be read, or a producer's transaction does not end
      */
-    public List<String> since(Instant since, Consumer<Sighting> sightings) throws InterruptedException {
-        try (Topics topics = Topics.connect(client, eventTopics, false)) {
+    public List<String> since(Instant since, BiConsumer<String, Boolean> idAndDelivered) throws InterruptedException {
+try (Topics topics = Topics.connect(client, eventTopics, false)) {
             // Transactions are waited for in the partitions that this has found.
             topics.ends();
             awaitTransactions(topics);
             Map<TopicPartition, Long> ends = topics.ends();
-            topics.read(topics.from(since.minus(Retention.CLOCKS), ends), ends, ends, sightings, progress);
+            topics.read(topics.from(since.minus(Retention.CLOCKS), ends), ends, (record, position) -> HeaderText.of(record.headers(), HeaderText.ID).ifPresent(id -> idAndDelivered.accept(id, !eventTopics.deadLetters().contains(record.topic()))), progress);
             return topics.names().stream()
-                    .filter(name -> !name.equals(eventTopics.deadLetters()))
+                    .filter(name -> !eventTopics.deadLetters().contains(name))
                     .sorted()
                     .toList();
         }
@@ -54,7 +54,7 @@ public final class Arrivals {
         if (!open.isEmpty()) {
             throw new CannotVerifyException(
                     "A producer's transaction is open in " + open
-                            + ", and nobody sees what lies behind it. kafka-transactions.sh find-hanging names one that does not end.");
+                            + " and hides later records. If it does not end, run kafka-transactions.sh find-hanging.");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.verify;
 
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import io.outboxcdc.client.ledger.Finding;
 
 import java.util.Optional;
@@ -20,7 +21,11 @@ public interface FindingSink {
     /**
      * Takes one.
      *
+     * @param id the event's id; {@link Finding#id} is only the ledger's key for it
      * @param place where the event was seen; empty when it was not
      */
-    void take(Finding finding, Optional<Place> place);
+    void take(Finding finding, String id, Optional<Place> place);
+
+/** Takes each record of the event that {@link VerifyOptions#eventId} names. */
+default void found(ConsumerRecord<?, ?> record, boolean deadLetter) {}
 }

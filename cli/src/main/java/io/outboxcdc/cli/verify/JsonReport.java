@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.verify;
 
+import java.util.List;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.outboxcdc.client.ledger.Finding;
@@ -39,7 +40,7 @@ public final class JsonReport implements FindingSink, AutoCloseable {
                     StandardOpenOption.DELETE_ON_CLOSE);
             findings = begin();
         } catch (IOException e) {
-            throw new UncheckedIOException("The folder " + folder + " cannot take the findings: " + e.getMessage(), e);
+            throw new UncheckedIOException("Cannot write temporary files in " + folder + ": " + e.getMessage(), e);
         }
     }
 
@@ -55,11 +56,11 @@ public final class JsonReport implements FindingSink, AutoCloseable {
     }
 
     @Override
-    public void take(Finding finding, Optional<Place> place) {
+    public void take(Finding finding, String id, Optional<Place> place) {
         try {
             findings.writeStartObject();
             findings.writeStringField("kind", name(finding.kind()));
-            findings.writeStringField("id", finding.id().toString());
+            findings.writeStringField("id", id);
             if (finding.times() > 1) {
                 findings.writeNumberField("times", finding.times());
             }
@@ -114,7 +115,9 @@ public final class JsonReport implements FindingSink, AutoCloseable {
     }
 
     private static void writeScope(JsonGenerator json, VerifyOptions options, VerifyResult result) throws IOException {
-        json.writeStringField("table", options.table());
+        List<String> named = options.tables().named();
+json.writeStringField("table", String.join(",", named.isEmpty() ? result.tables() : named));
+strings(json, "tables", result.tables());
         strings(json, "slots", options.slots());
         json.writeStringField("slot_state", name(result.slots()));
         json.writeStringField("since", options.since().map(Object::toString).orElse(null));

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.client.ledger.Finding;
 import io.outboxcdc.client.ledger.Finding.Kind;
 
@@ -25,10 +26,10 @@ public final class Report implements FindingSink {
     }
 
     @Override
-    public void take(Finding finding, Optional<Place> place) {
+    public void take(Finding finding, String id, Optional<Place> place) {
         List<String> lines = examples.computeIfAbsent(finding.kind(), kind -> new ArrayList<>());
         if (lines.size() < SHOWN) {
-            lines.add(finding.id()
+            lines.add(TerminalText.line(id)
                     + place.map(at -> "  %s-%d offset %d".formatted(at.topic(), at.partition(), at.offset()))
                             .orElse("")
                     + (finding.times() > 1 ? "  %d times".formatted(finding.times()) : ""));
@@ -54,7 +55,7 @@ public final class Report implements FindingSink {
         line(out, "dead letters sent again", result.tally().sentAgain());
         out.printf(
                 Locale.ROOT, "%-24s %12s%n", "order judged by", result.order().text());
-        result.notes().forEach(note -> out.println("note: " + note));
+        result.notes().forEach(note -> out.println("note: " + TerminalText.line(note)));
         out.println(
                 switch (result.verdict(atLeastOnce)) {
                     case CLEAN -> "Clean: every row compared is in Kafka as it should be.";

@@ -1,5 +1,7 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.cli.tables.MappedTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -26,50 +28,59 @@ record RowChoice(String asked, String read, Optional<String> sharingAnId, List<O
      * What these options choose.
      *
      * @param sinceCommit whether the server's commit times tell when a row was committed
+     * @param onlyTable whether no other table is read
      * @throws CannotVerifyException when a time is asked for, and the table has none
      */
-    static RowChoice of(VerifyOptions options, OutboxColumns columns, boolean sinceCommit) {
-        if ((options.since().isPresent() || options.until().isPresent()) && !columns.hasTime()) {
-            throw new CannotVerifyException(
-                    "Table %s has no column created_at, so --since and --until cannot be applied."
-                            .formatted(columns.table()));
-        }
-        Optional<String> committed = commitTime(columns, sinceCommit);
+    static RowChoice of(VerifyOptions options, OutboxColumns columns, boolean sinceCommit, boolean onlyTable) {
+MappedTable table = columns.mapped();
+if (options.eventId().isPresent()) {
+return new RowChoice("true", table.idIn(List.of(options.eventId().get())), Optional.empty(), List.of());
+}
+Optional<String> committed = commitTime(columns, sinceCommit);
         List<Object> values = new ArrayList<>();
         List<String> asked = new ArrayList<>(List.of("true"));
-        options.since().ifPresent(since -> asked.add(since(since, committed, values)));
+        options.since().ifPresent(since -> asked.add(since(since, time(columns), committed, values)));
         options.until().ifPresent(until -> {
-            asked.add("created_at < ?");
+            asked.add(time(columns) + " < ?");
             values.add(until.atOffset(ZoneOffset.UTC));
         });
         String all = String.join(" AND ", asked);
         if (options.aggregateTypes().isEmpty()) {
             return new RowChoice(all, "true", Optional.empty(), List.copyOf(values));
         }
-        String wanted = columns.typeColumn() + "::text = ANY (?)";
-        String sharingAnId =
-                "(%1$s) IS NOT TRUE AND id IN (SELECT id FROM %2$s WHERE %1$s)".formatted(wanted, columns.table());
+        String wanted = table.text(ColumnRole.AGGREGATE_TYPE) + " = ANY (?)";
+if (!onlyTable) {
+// Any row may share its id with a selected row of another table.
+values.add(options.aggregateTypes().toArray(String[]::new));
+return new RowChoice(all + " AND " + wanted, "true", Optional.empty(), List.copyOf(values));
+}
+String sharingAnId = "(%1$s) IS NOT TRUE AND %3$s IN (SELECT %3$s FROM %2$s WHERE %1$s)".formatted(wanted, table.name(), table.sql(ColumnRole.ID));
         values.addAll(Collections.nCopies(3, options.aggregateTypes().toArray(String[]::new)));
         return new RowChoice(all, wanted, Optional.of(sharingAnId), List.copyOf(values));
     }
 
-    private static Optional<String> commitTime(OutboxColumns columns, boolean sinceCommit) {
+    private static String time(OutboxColumns columns) {
+return columns.time(true).orElseThrow(() -> new CannotVerifyException("--since and --until need a time for each row. Table " + columns.table()
++ " has no created_at or table.field.event.timestamp column, and track_commit_timestamp is off."));
+}
+
+private static Optional<String> commitTime(OutboxColumns columns, boolean sinceCommit) {
         if (columns.relayed()) {
             // The relay's mark overwrites the time of a row's commit, and comes after it.
             return Optional.of("coalesce(published_at, 'infinity')");
         }
-        return sinceCommit ? Optional.of("pg_xact_commit_timestamp(xmin)") : Optional.empty();
+        return sinceCommit ? Optional.of(OutboxColumns.COMMIT_TIME) : Optional.empty();
     }
 
-    private static String since(Instant time, Optional<String> committed, List<Object> values) {
+    private static String since(Instant time, String created, Optional<String> committed, List<Object> values) {
         if (committed.isEmpty()) {
             values.add(time.atOffset(ZoneOffset.UTC));
-            return "created_at >= ?";
+            return created + " >= ?";
         }
         // The time of a row lies before its commit, and a run in between has not seen it.
         values.add(time.minus(LONGEST_TRANSACTION).atOffset(ZoneOffset.UTC));
         values.add(time.atOffset(ZoneOffset.UTC));
         values.add(time.atOffset(ZoneOffset.UTC));
-        return "created_at >= ? AND (created_at >= ? OR %s >= ?)".formatted(committed.get());
+        return "%1$s >= ? AND (%1$s >= ? OR %2$s >= ?)".formatted(created, committed.get());
     }
 }

@@ -1,5 +1,8 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.cli.tables.MappedTable;
+import io.outboxcdc.cli.tables.Sql;
+import io.outboxcdc.admin.model.TableId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -20,55 +23,56 @@ final class TakenOffPartitions {
     }
 
     private static final String LISTING = """
-            SELECT CASE WHEN has_table_privilege(to_regclass('public.outbox_partition'), 'SELECT')
-                    AND has_table_privilege(to_regclass('public.outbox_slot'), 'SELECT') THEN 'READABLE'
-                WHEN relkind = 'p' AND to_regclass('public.outbox_partition') IS NOT NULL THEN 'FORBIDDEN' ELSE 'NONE' END
-            FROM pg_class WHERE oid = to_regclass(?) AND oid = to_regclass('public.outbox')""";
+            SELECT CASE WHEN has_table_privilege(partitions, 'SELECT')
+                    AND has_table_privilege(slots, 'SELECT') THEN 'READABLE'
+                WHEN relkind = 'p' AND partitions IS NOT NULL THEN 'FORBIDDEN' ELSE 'NONE' END
+            FROM pg_class, to_regclass(?) AS partitions, to_regclass(?) AS slots WHERE oid = to_regclass(?)""";
 
     /**
      * Rows leave the outbox when the detaching begins, which is before the seal. Of a sealed one upkeep notes only its
      * first reason to keep it, so the slots are asked too.
      */
     private static final String WAITING = """
-            SELECT partition_name FROM public.outbox_partition
-            CROSS JOIN LATERAL to_regclass(format('public.%I', partition_name)) AS relation
+            SELECT partition_name FROM %s
+            CROSS JOIN LATERAL to_regclass(format('%%I.%%I', %s, partition_name)) AS relation
             WHERE dropped_at IS NULL AND range_to > ? AND range_from < ? AND CASE
                 WHEN sealed_at IS NULL THEN relation IS NOT NULL
                     AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = relation AND NOT inhdetachpending)
-                ELSE kept_because LIKE 'not dropped: slot%' OR EXISTS (
+                ELSE kept_because LIKE 'not dropped: slot%%' OR EXISTS (
                     SELECT FROM unnest(?::text[]) AS wanted
                     LEFT JOIN pg_replication_slots slot ON slot.slot_name::text = wanted
-                    LEFT JOIN public.outbox_slot registered ON registered.slot_name::text = wanted
+                    LEFT JOIN %s registered ON registered.slot_name::text = wanted
                     WHERE owes_events OR coalesce(confirmed_flush_lsn < sealed_lsn, true)) END
             ORDER BY range_to""";
 
     private TakenOffPartitions() {}
 
     /** Whether the table may have such partitions, and the role may not see their list. */
-    static boolean areHidden(Connection connection, String table) throws SQLException {
+    static boolean areHidden(Connection connection, TableId table) throws SQLException {
         return listing(connection, table) == Listing.FORBIDDEN;
     }
 
-    /** Those that may have rows of the time that is asked for. */
-    static List<String> read(Connection connection, VerifyOptions options) {
-        try {
-            return listing(connection, options.table()) == Listing.READABLE ? waiting(connection, options) : List.of();
-        } catch (SQLException e) {
-            throw new CannotVerifyException("Table public.outbox_partition cannot be read: " + e.getMessage(), e);
-        }
-    }
+    /** The statement that makes the list readable; empty text if it already is. */
+static String missingGrant(Connection connection, TableId table, String role) throws SQLException {
+String grant = "SELECT format(' GRANT SELECT ON %1$I.%2$I, %1$I.%3$I TO %4$s;', ?, ?, ?, ?)";
+return areHidden(connection, table) ? Sql.texts(connection, grant, table.schema(), Sql.related(table, "partition").name(), Sql.related(table, "slot").name(), role).get(0) : "";
+}
 
-    private static Listing listing(Connection connection, String table) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(LISTING)) {
-            query.setString(1, table);
-            try (ResultSet row = query.executeQuery()) {
-                return row.next() ? Listing.valueOf(row.getString(1)) : Listing.NONE;
-            }
-        }
-    }
+/** The partitions that may have rows in the selected time range. */
+static List<String> read(Connection connection, List<MappedTable> tables, VerifyOptions options) throws SQLException {
+List<String> partitions = new ArrayList<>();
+for (MappedTable table : tables) {
+if (listing(connection, table.id()) == Listing.READABLE) { partitions.addAll(waiting(connection, table.id(), options)); }
+}
+return partitions;
+}
 
-    private static List<String> waiting(Connection connection, VerifyOptions options) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(WAITING)) {
+private static Listing listing(Connection connection, TableId table) throws SQLException {
+return Listing.valueOf(Sql.texts(connection, LISTING, Sql.related(table, "partition").sql(), Sql.related(table, "slot").sql(), table.sql()).get(0));
+}
+
+private static List<String> waiting(Connection connection, TableId table, VerifyOptions options) throws SQLException {
+try (PreparedStatement query = connection.prepareStatement(WAITING.formatted(Sql.related(table, "partition").sql(), Sql.literal(table.schema()), Sql.related(table, "slot").sql()))) {
             query.setObject(
                     1,
                     options.since()

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.verify;
 
+import java.util.stream.Stream;
 import io.outboxcdc.cli.topics.EventTopics;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -76,8 +77,7 @@ final class TopicRetention {
                 .map(Map.Entry::getValue)
                 .toList();
         Collection<Retention> possible = own.isEmpty() ? ofTopics.values() : own;
-        return possible.stream()
-                .reduce(ofTopics.getOrDefault(topics.deadLetters(), Retention.OF_ALL), Retention::worse);
+        return Stream.concat(possible.stream(), topics.deadLetters().stream().map(topic -> ofTopics.getOrDefault(topic, Retention.OF_ALL))).reduce(Retention.OF_ALL, Retention::worse);
     }
 
     private static Map<String, Config> configs(Topics topics) throws InterruptedException {

@@ -1,11 +1,9 @@
 package io.outboxcdc.cli.verify;
 
-import io.outboxcdc.cli.topics.EventId;
+import java.util.function.BiConsumer;
 import io.outboxcdc.cli.topics.EventTopics;
-import io.outboxcdc.cli.topics.HeaderText;
 import io.outboxcdc.cli.topics.TopicReading;
 import io.outboxcdc.client.ledger.Position;
-import io.outboxcdc.client.ledger.Sighting;
 import io.outboxcdc.monitor.read.GroupReader;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -27,12 +25,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -46,19 +41,19 @@ final class Topics implements AutoCloseable {
     /** With many partitions the default of 50 MiB for each broker would be most of the heap. */
     private static final int FETCH_BYTES = 8 << 20;
 
-    private static final String ID_HEADER = "id";
+    
 
     /** Keys and payloads are left where they are. */
     private static final Deserializer<byte[]> NOT_LOOKED_AT = (topic, data) -> new byte[0];
 
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Properties client;
-    private final EventTopics topics;
+    private EventTopics topics;
     private final boolean readUncommitted;
     private final List<TopicPartition> lanes = new ArrayList<>();
     private final Map<TopicPartition, Integer> numbers = new HashMap<>();
     private long records;
-    private long withoutId;
+    
 
     private Topics(
             KafkaConsumer<byte[], byte[]> consumer, Properties client, EventTopics topics, boolean readUncommitted) {
@@ -130,7 +125,7 @@ final class Topics implements AutoCloseable {
                     .forEach((partition, last) -> ends.put(partition, last.offset()));
             return ends;
         } catch (ExecutionException e) {
-            throw new CannotVerifyException("The ends of the topics cannot be read: " + e.getCause(), e);
+            throw new CannotVerifyException("Cannot read the end offsets of the topics: " + e.getCause(), e);
         }
     }
 
@@ -154,16 +149,11 @@ final class Topics implements AutoCloseable {
         return found;
     }
 
-    /**
-     * Reads each partition from its start to its end.
-     *
-     * @param later the offsets from which on records count as {@link Sighting#later}
-     */
+    /** Reads each partition from its start to its end. */
     void read(
             Map<TopicPartition, Long> starts,
             Map<TopicPartition, Long> ends,
-            Map<TopicPartition, Long> later,
-            Consumer<Sighting> sightings,
+            BiConsumer<ConsumerRecord<?, ?>, Position> listener,
             VerifyProgress progress) {
         Set<TopicPartition> open = new HashSet<>();
         ends.forEach((partition, end) -> {
@@ -181,14 +171,14 @@ final class Topics implements AutoCloseable {
                 for (ConsumerRecord<byte[], byte[]> record : polled) {
                     TopicPartition partition = new TopicPartition(record.topic(), record.partition());
                     if (record.offset() < ends.getOrDefault(partition, 0L)) {
-                        note(record, partition, later.getOrDefault(partition, 0L), sightings);
+                        listener.accept(record, new Position(number(partition), record.offset()));
                         progress.count("records read", ++records);
                     }
                 }
                 if (positions(open) != before) {
                     moved = System.nanoTime();
                 } else if (System.nanoTime() - moved > STALL.toNanos()) {
-                    throw new CannotVerifyException("Nothing came from Kafka for %d s; not read to their ends are %s."
+                    throw new CannotVerifyException("Kafka returned no records for %d s. Unfinished partitions: %s."
                             .formatted(STALL.toSeconds(), open));
                 }
                 close(open, ends);
@@ -211,9 +201,8 @@ final class Topics implements AutoCloseable {
         return records;
     }
 
-    long withoutId() {
-        return withoutId;
-    }
+    /** Also reads these topics from now on. */
+void include(EventTopics more) { topics = more; }
 
     @Override
     public void close() {
@@ -250,20 +239,6 @@ final class Topics implements AutoCloseable {
         return open.stream().mapToLong(consumer::position).sum();
     }
 
-    private void note(
-            ConsumerRecord<byte[], byte[]> record, TopicPartition partition, long later, Consumer<Sighting> sightings) {
-        Optional<UUID> id = HeaderText.of(record.headers(), ID_HEADER).flatMap(EventId::parse);
-        if (id.isEmpty()) {
-            withoutId++;
-            return;
-        }
-        sightings.accept(new Sighting(
-                id.get(),
-                new Position(number(partition), record.offset()),
-                isDeadLetter(record.topic()),
-                record.offset() >= later));
-    }
-
     private int number(TopicPartition partition) {
         return numbers.computeIfAbsent(partition, added -> {
             lanes.add(added);
@@ -271,9 +246,7 @@ final class Topics implements AutoCloseable {
         });
     }
 
-    private boolean isDeadLetter(String topic) {
-        return topic.equals(topics.deadLetters());
-    }
+    
 
     private CannotVerifyException unreachable(KafkaException e) {
         return unreachable(e, client);

@@ -22,14 +22,12 @@ record Unread(List<String> takenOff, Set<TopicPartition> behindTransactions) {
         List<String> notes = new ArrayList<>();
         if (!takenOff.isEmpty()) {
             notes.add(
-                    "Not compared: %s, which upkeep has taken off the outbox before a slot had confirmed all its events."
+                    "Not compared: %s, which maintenance detached before a slot confirmed all its events."
                             .formatted(String.join(", ", takenOff)));
         }
         if (!behindTransactions.isEmpty()) {
             notes.add(
-                    "A producer's transaction is open in %s, and consumers see nothing behind it yet. Run again when it has ended;"
-                                    .formatted(behindTransactions)
-                            + " kafka-transactions.sh find-hanging names one that does not end.");
+                    "A producer's transaction is open in %s and hides later records. Retry when it has ended;".formatted(behindTransactions) + " kafka-transactions.sh find-hanging finds one that hangs.");
         }
         return notes;
     }

@@ -1,10 +1,12 @@
 package io.outboxcdc.cli.verify;
 
-import io.outboxcdc.cli.arguments.JdbcUrlText;
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import picocli.CommandLine.Mixin;
+import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.cli.arguments.PipelineArguments;
+import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.arguments.TimeText;
-import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.topics.EventTopics;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -29,84 +31,41 @@ final class VerifyArguments {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    @Option(
-            names = "--jdbc-url",
-            converter = JdbcUrlText.class,
-            required = true,
-            paramLabel = "URL",
-            description = {
-                "The database: jdbc:postgresql://host:port/db?user=..., with any parameter of the driver. A standby will"
-                        + " do; before it has a copy of the slot it cannot tell lost events from those on the way.",
-                "The password may also come from the environment variable PGPASSWORD."
-            })
-    private String jdbcUrl = "";
+    @Mixin private DatabaseArgument database = new DatabaseArgument();
 
-    @Option(
-            names = "--table",
-            paramLabel = "TABLE",
-            defaultValue = "public.outbox",
-            description = "The outbox (default: ${DEFAULT-VALUE}).")
-    private String table = "";
+@Mixin private PipelineArguments pipeline = new PipelineArguments();
 
-    @Option(
-            names = "--slot",
-            paramLabel = "SLOT",
-            defaultValue = "outbox",
-            description = "The slot that reads it (default: ${DEFAULT-VALUE}); once for each, if there are several.")
-    private List<String> slots = new ArrayList<>();
+@Mixin private TopicArguments topics = new TopicArguments();
 
-    @Option(
-            names = "--since",
-            paramLabel = "TIME",
-            description =
-                    "Only rows from then on: 2026-11-30T12:00:00Z, or 24h for a day ago. By created_at, and where the server"
-                            + " keeps commit times by these too.")
-    private @Nullable String since;
+@Option(names = "--table", paramLabel = "TABLE", description = "Outbox table; repeatable (default: all tables of the connector, or public.outbox).")
+private List<String> tables = new ArrayList<>();
 
-    @Option(names = "--until", paramLabel = "TIME", description = "Only rows with created_at before then.")
-    private @Nullable String until;
+@Option(names = "--slot", paramLabel = "SLOT", description = "Replication slot; repeatable (default: the connector's, or outbox).")
+private List<String> slots = new ArrayList<>();
 
-    @Option(
-            names = "--look-back",
-            paramLabel = "DURATION",
-            description = "Read no records older than this before --since (default: all). Quicker, and blind"
-                    + " to a repeat or a wrong order that takes an older one to see.")
-    private @Nullable String lookBack;
+@Option(names = "--since", paramLabel = "TIME", description = "Only rows created or committed since this time: 2026-11-30T12:00:00Z, or 24h for a day ago.")
+private @Nullable String since;
 
-    @Option(
-            names = "--aggregate-type",
-            paramLabel = "TYPE",
-            description = "Only rows of this type; may be given more than once.")
-    private List<String> aggregateTypes = new ArrayList<>();
+@Option(names = "--until", paramLabel = "TIME", description = "Only rows created before this time.")
+private @Nullable String until;
 
-    @Option(
-            names = "--order-by",
-            paramLabel = "SOURCE",
-            description = {
-                "What says in which order the events of an aggregate were committed: a column with a counter, a counter"
-                        + " inside a JSON column such as payload:/version, commit-time, or none.",
-                "Default: commit-time if the server has track_commit_timestamp=on, else none."
-            })
-    private @Nullable String orderBy;
+@Option(names = "--look-back", paramLabel = "DURATION", description = "Start reading the topics this long before --since (default: from the beginning). Faster, but misses duplicates" + " and order errors that involve older records.")
+private @Nullable String lookBack;
 
-    @Option(
-            names = "--read-uncommitted",
-            description = "See what a read_uncommitted consumer sees (default: read_committed).")
-    private boolean readUncommitted;
+@Option(names = "--aggregate-type", paramLabel = "TYPE", description = "Only rows of this aggregate type; repeatable.")
+private List<String> aggregateTypes = new ArrayList<>();
 
-    @Option(
-            names = "--grace",
-            paramLabel = "DURATION",
-            defaultValue = "30s",
-            description = "How long to wait for the slot to confirm the rows that were read (default:"
-                    + " ${DEFAULT-VALUE}, a day at most). Rows that are not in Kafka count as lost only when it has.")
-    private String grace = "";
+@Option(names = "--order-by", paramLabel = "SOURCE", description = {"Expected order within an aggregate: a counter column, a counter in a JSON column such as payload:/version, commit-time, or none.", "Default: commit-time if the server has track_commit_timestamp=on, otherwise none."})
+private @Nullable String orderBy;
 
-    @Option(
-            names = "--temp-folder",
-            paramLabel = "DIR",
-            description = "Where rows and records are sorted, up to 200 bytes for each event (default: the system's).")
-    private @Nullable Path tempFolder;
+@Option(names = "--read-uncommitted", description = "Read with isolation.level=read_uncommitted (default: read_committed).")
+private boolean readUncommitted;
+
+@Option(names = "--grace", paramLabel = "DURATION", defaultValue = "30s", description = "How long to wait for the slot to confirm the rows (default: ${DEFAULT-VALUE}, at most 1d)." + " A missing row counts as lost only after that confirmation.")
+private String grace = "";
+
+@Option(names = "--temp-folder", paramLabel = "DIR", description = "Directory for sort files, about 200 bytes per event (default: the system's temporary directory).")
+private @Nullable Path tempFolder;
 
     /**
      * What these options ask for.
@@ -114,28 +73,24 @@ final class VerifyArguments {
      * @param client properties of Kafka clients
      * @throws ParameterException when one cannot be used
      */
-    VerifyOptions options(Properties client, EventTopics topics) {
+    VerifyOptions options(Properties client) {
         Instant now = Instant.now();
         Optional<Instant> from = Optional.ofNullable(since).map(text -> time("--since", text, now));
         Optional<Instant> to = Optional.ofNullable(until).map(text -> time("--until", text, now));
         if (from.filter(now::isBefore).isPresent()) {
-            throw usage("--since is " + from.get() + ", which is still to come.");
+            throw usage("--since is " + from.get() + ", which is in the future.");
         }
         if (from.isPresent() && to.isPresent() && !from.get().isBefore(to.get())) {
-            throw usage("--since is " + from.get() + " and --until is " + to.get() + "; give a span of time.");
+            throw usage("--since is " + from.get() + " and --until is " + to.get() + "; --since must be earlier.");
         }
-        return new VerifyOptions(
-                jdbcUrl,
-                Optional.ofNullable(Invocation.environment(command).get("PGPASSWORD")),
-                table,
-                slots,
+        OutboxTables outbox = new OutboxTables(pipeline.read(), tables);
+return new VerifyOptions(database.address().jdbcUrl(), outbox, Optional.empty(), slots.isEmpty() ? List.of(outbox.slot()) : slots,
                 from,
                 to,
                 readSince(from),
                 aggregateTypes,
                 Optional.ofNullable(orderBy).map(text -> value("--order-by", text, OrderSource::parse)),
-                client,
-                topics,
+                client, topics.topics(outbox.connector()),
                 readUncommitted,
                 grace(),
                 folder());
@@ -146,7 +101,7 @@ final class VerifyArguments {
             return Optional.empty();
         }
         Duration span = value("--look-back", lookBack, TimeText::duration);
-        Instant begin = from.orElseThrow(() -> usage("--look-back counts from --since, which is not given."));
+        Instant begin = from.orElseThrow(() -> usage("--look-back requires --since."));
         // So far back is everything, and may be beyond what the server takes for a time.
         return Optional.of(begin.minus(span)).filter(Instant.EPOCH::isBefore);
     }
@@ -154,7 +109,7 @@ final class VerifyArguments {
     private Duration grace() {
         Duration span = value("--grace", grace, TimeText::duration);
         if (span.compareTo(LONGEST_GRACE) > 0) {
-            throw usage("--grace is " + grace + "; give a day at most.");
+            throw usage("--grace is " + grace + "; the maximum is 1d.");
         }
         return span;
     }
@@ -162,7 +117,7 @@ final class VerifyArguments {
     private Path folder() {
         Path folder = tempFolder == null ? Path.of(System.getProperty("java.io.tmpdir")) : tempFolder;
         if (!Files.isDirectory(folder)) {
-            throw usage("--temp-folder is " + folder + ", which is no folder.");
+            throw usage("--temp-folder is " + folder + ", which is not a directory.");
         }
         return folder;
     }

@@ -1,7 +1,6 @@
 package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.cli.arguments.KafkaArguments;
-import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.client.ledger.Finding;
@@ -24,20 +23,15 @@ import java.util.concurrent.Callable;
 /** Compares the rows of a running pipeline's outbox with the records in Kafka. */
 @Command(
         name = "verify",
-        description = {
-            "Compares the rows of the outbox with the records in Kafka: what is lost, duplicated, out of order,"
-                    + " dead-lettered or still on the way.",
-            "Reads only; needs SELECT on the columns that it compares, and DESCRIBE and READ on the topics."
-        },
+        description = {"Compares outbox rows with Kafka records, and reports lost, duplicated, out-of-order, dead-lettered and pending events.",
+"Read-only. Needs SELECT on the compared columns, and DESCRIBE and READ on the topics. Works on a standby, but" + " needs a synchronized slot there to tell lost events from pending ones."},
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:clean",
             "1:could not check",
-            "2:the arguments were wrong",
+            "2:invalid arguments",
             "3:not clean: at least one event is lost, duplicated, out of order or dead-lettered",
-            "4:undecided: no fault found, and some rows are still on the way, or older than what the topics hold, or in a"
-                    + " partition that upkeep has taken off; or a topic has an open transaction; or there is no row to compare, or none of"
-                    + " an --aggregate-type; or --order-by tells no two events of an aggregate apart"
+            "4:undecided: no fault found, but rows are pending, older than topic retention or in a detached partition; a Kafka" + " transaction is open; no row matches; or --order-by orders no events"
         })
 public final class VerifyCommand implements Callable<Integer> {
 
@@ -46,8 +40,7 @@ public final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
 
-    @Mixin
-    private TopicArguments topics = new TopicArguments();
+    
 
     @Mixin
     private VerifyArguments arguments = new VerifyArguments();
@@ -56,12 +49,12 @@ public final class VerifyCommand implements Callable<Integer> {
             names = "--json",
             paramLabel = "FILE",
             description =
-                    "Write the result with all findings as JSON; - for the standard output, in place of the table.")
+                    "Write the result with all findings as JSON; use - for standard output.")
     private @Nullable String json;
 
     @Option(
             names = "--at-least-once",
-            description = "Repeats are expected: they are counted, and no fault. The order is that of first arrivals.")
+            description = "Count duplicates without failing, and check the order of first deliveries.")
     private boolean atLeastOnce;
 
     @Spec
@@ -70,7 +63,7 @@ public final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         clearAPlaceForTheJson();
-        VerifyOptions options = arguments.options(kafka.client(), topics.topics());
+        VerifyOptions options = arguments.options(kafka.client());
         PrintWriter out = command.commandLine().getOut();
         VerifyProgress progress = new VerifyProgress(command.commandLine().getErr());
         Report report = new Report();
@@ -117,7 +110,7 @@ public final class VerifyCommand implements Callable<Integer> {
             report.write(command.commandLine().getOut(), options, result, atLeastOnce);
             if (command.commandLine().getOut().checkError()) {
                 throw new CommandFailure(
-                        "--json: the standard output cannot be written. Name a file, or see to what reads it.");
+                        "--json: the standard output cannot be written. Check the pipe, or write to a file.");
             }
             return;
         }
@@ -141,9 +134,9 @@ public final class VerifyCommand implements Callable<Integer> {
             }
 
             @Override
-            public void take(Finding finding, Optional<Place> place) {
-                one.take(finding, place);
-                other.take(finding, place);
+            public void take(Finding finding, String id, Optional<Place> place) {
+                one.take(finding, id, place);
+                other.take(finding, id, place);
             }
         };
     }

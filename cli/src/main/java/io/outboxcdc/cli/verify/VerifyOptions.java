@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.cli.topics.EventTopics;
 
 import java.nio.file.Path;
@@ -13,8 +14,8 @@ import java.util.Properties;
  * What is to be compared.
  *
  * @param jdbcUrl the database; not shown anywhere, since a password may be in it
- * @param password used when the URL has none: what a URL says comes first with the driver
- * @param table the outbox, with its schema
+ * @param tables the outbox tables
+ * @param eventId restricts the comparison to one event
  * @param slots every slot that reads the table
  * @param since rows created from then on; all without it
  * @param until rows created before then; all without it
@@ -29,8 +30,7 @@ import java.util.Properties;
  */
 public record VerifyOptions(
         String jdbcUrl,
-        Optional<String> password,
-        String table,
+        OutboxTables tables, Optional<String> eventId,
         List<String> slots,
         Optional<Instant> since,
         Optional<Instant> until,
@@ -49,12 +49,16 @@ public record VerifyOptions(
         aggregateTypes = List.copyOf(aggregateTypes);
     }
 
-    /** The same, without a bound on what is read. */
+    /** All rows of a pipeline, or only those with one id, whose order is then irrelevant. */
+public static VerifyOptions of(String jdbcUrl, OutboxTables tables, Optional<String> eventId, String slot, Properties client, EventTopics topics, Duration grace) {
+return new VerifyOptions(jdbcUrl, tables, eventId, List.of(slot), Optional.empty(), Optional.empty(), Optional.empty(), List.of(), eventId.map(id -> new OrderSource.None()), client, topics, false, grace, Path.of(System.getProperty("java.io.tmpdir")));
+}
+
+/** The same, without a bound on what is read. */
     VerifyOptions readingAll() {
         return new VerifyOptions(
                 jdbcUrl,
-                password,
-                table,
+                tables, eventId,
                 slots,
                 since,
                 until,

@@ -16,7 +16,7 @@ import java.util.Set;
  *     ends, and an order that was asked for could be judged
  * @param notes what a person should know beside the numbers
  */
-public record VerifyResult(
+public record VerifyResult(List<String> tables,
         Tally tally,
         long records,
         long recordsWithoutId,
@@ -76,14 +76,14 @@ public record VerifyResult(
         if (tally.count(Kind.ON_THE_WAY) > 0) {
             doubts.add(
                     slots == SlotState.MISSING
-                            ? "the slot is lost or gone, and rows wait that have to be sent again"
+                            ? "the slot is lost or missing, and undelivered rows need a replay"
                             : "rows may still be on the way");
         }
         if (tally.count(Kind.NOT_RETAINED) > 0) {
             doubts.add("rows are older than what the topics hold");
         }
         if (!complete) {
-            doubts.add("not all could be judged, as the notes say");
+            doubts.add("the check is incomplete (see the notes)");
         }
         return doubts;
     }

@@ -42,7 +42,7 @@ class GuardsTest {
         assertThat(problems(server(false), "shop", OFFSET, loss))
                 .singleElement()
                 .asString()
-                .contains("may not change public.outbox_slot");
+                .contains("cannot update the slot registry");
         assertThat(problems(server(true), "shop", OFFSET, loss)).isEmpty();
         assertThat(problems(server(false), "shop", OFFSET, Loss.NONE)).isEmpty();
     }

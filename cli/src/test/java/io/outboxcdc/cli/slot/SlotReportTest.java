@@ -36,24 +36,24 @@ class SlotReportTest {
     void aSlotThatIsMadeAnewLosesWhatItHasNotDelivered() {
         assertThat(cost(Optional.empty(), TWO))
                 .contains("recreate  loses up to 2 events in 2.0 kB of WAL")
-                .contains("how to send them again");
+                .contains("outboxctl slot recover");
     }
 
     @Test
     void whatIsSentAgainIsNotCalledLost() {
         assertThat(cost(Optional.of(SINCE), TWO.sendingAgainSince(SINCE)))
-                .contains("recreate  sends the events again that were written since " + SINCE
+                .contains("recreate  replays the events written since " + SINCE
                         + ", and loses only those that were written before " + SINCE
                         + " or are not in the outbox (of up to 2 events in 2.0 kB of WAL)")
-                .contains("give an earlier time")
-                .doesNotContain("how to send them again");
+                .contains("choose an earlier time")
+                .doesNotContain("outboxctl slot recover");
         assertThat(cost(Optional.of(SINCE), Loss.NONE.sendingAgainSince(SINCE)))
                 .contains("and loses no event")
                 .doesNotContain("earlier time");
         Loss uncounted = new Loss(2048, Optional.empty(), "there is no slot");
         assertThat(cost(Optional.of(SINCE), uncounted.sendingAgainSince(SINCE)))
                 .contains("and loses only those that were written before " + SINCE
-                        + " or are not in the outbox (nobody can count them: there is no slot)");
+                        + " or are not in the outbox (count unknown: there is no slot)");
     }
 
     private static String cost(Optional<Instant> sendAgainSince, Loss loss) {

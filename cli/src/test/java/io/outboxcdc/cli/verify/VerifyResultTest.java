@@ -50,16 +50,16 @@ class VerifyResultTest {
         assertThat(report(result(Map.of(Kind.NOT_RETAINED, 1L))))
                 .contains("but rows are older than what the topics hold.");
         assertThat(report(result(1, false, Map.of(Kind.ON_THE_WAY, 1L))))
-                .contains("but rows may still be on the way, and not all could be judged");
+                .contains("but rows may still be on the way, and the check is incomplete");
     }
 
     @Test
     void nobodyIsToldToWaitForASlotThatIsGone() {
         Tally waiting = new Tally(1, Map.of(Kind.ON_THE_WAY, 1L), 0, 0, 0, 0, 0);
 
-        assertThat(report(new VerifyResult(
+        assertThat(report(new VerifyResult(List.of("public.outbox"),
                         waiting, 0, 0, Set.of(), SlotState.MISSING, new OrderSource.None(), true, List.of())))
-                .contains("have to be sent again")
+                .contains("need a replay")
                 .doesNotContain("may still be on the way");
     }
 
@@ -74,7 +74,7 @@ class VerifyResultTest {
     }
 
     private static VerifyResult result(long rows, boolean complete, Map<Kind, Long> found) {
-        return new VerifyResult(
+        return new VerifyResult(List.of("public.outbox"),
                 new Tally(rows, found, 0, 0, 0, 0, 0),
                 1,
                 0,

@@ -115,7 +115,7 @@ class OperatorSlotIT extends EachPostgresVersion {
             assertThat(problems("outbox", DROP, Optional.empty())).contains("is in use by process");
             stream.close();
         }
-        assertThat(problems("standby", DROP, Optional.empty())).contains("is a physical one");
+        assertThat(problems("standby", DROP, Optional.empty())).contains("is a physical slot");
         assertThat(problems("elsewhere", DROP, Optional.empty())).contains("belongs to database " + other.name());
         assertThat(problems("unknown", DROP, Optional.empty())).contains("there is no slot unknown");
     }
@@ -188,7 +188,7 @@ class OperatorSlotIT extends EachPostgresVersion {
         try (Connection connection = database.connect("outbox_cdc")) {
             Situation found = new SlotDatabase(connection, "outbox").read(Optional.empty());
             assertThat(String.join(" ", Guards.problems("outbox", found, RECREATE, Loss.NONE)))
-                    .contains("may not change public.outbox_slot");
+                    .contains("cannot update the slot registry");
         }
         assertThat(problems(RECREATE, Optional.empty())).isEmpty();
     }

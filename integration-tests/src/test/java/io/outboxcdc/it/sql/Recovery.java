@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.cli.slot.Deed;
 import io.outboxcdc.cli.slot.Loss;
 import io.outboxcdc.cli.slot.Redelivery;
@@ -50,7 +51,7 @@ final class Recovery {
     static long recover(Connection connection, Connection other, Situation found, Instant since) throws SQLException {
         new SlotDatabase(connection, "outbox").perform(new Deed.Recreate(Optional.of(since)), found, Loss.NONE);
         Redelivery redelivery =
-                new Redelivery(connection, "outbox", found.server().oldestOpen());
+                new Redelivery(connection, "outbox", found.server().oldestOpen(), OutboxTables.of(Optional.empty()).selected(connection));
         long expected = redelivery.rehearse(since).events();
         long sent = redelivery.perform(since, "outbox", other);
         assertThat(sent).isGreaterThanOrEqualTo(expected);

@@ -40,18 +40,21 @@ final class Judge {
      * @param asked how many rows that were asked for have its id: more than one where the table's primary key is wider
      * @param neighbours how many other rows have it
      */
-    void committed(CommittedEvent event, long asked, long neighbours, Sightings seen) {
+    void committed(CommittedEvent event, long asked, long neighbours, Sightings seen) { committed(event, asked, neighbours, seen, 0); }
+
+/** The same for an event that was also replayed. A replay rewrites the row, so its commit order is unknown. */
+void committed(CommittedEvent event, long asked, long neighbours, Sightings seen, long replays) {
         long rows = asked + neighbours;
         committed += asked;
         if (asked > 0) {
-            count(event, rows, seen);
+            count(event, rows, seen, replays);
         }
         // A dead letter gives up its order, and when it is sent again it comes late on purpose.
         if (seen.events() == 0 || seen.deadLetters() > 0) {
             return;
         }
         Sequence sequence = event.sequence();
-        if (sequence == null || rows > 1) {
+        if (sequence == null || rows > 1 || replays > 0) {
             withoutSequence += asked;
             return;
         }
@@ -93,9 +96,9 @@ final class Judge {
         return new Tally(committed, found, sentAgain, withoutSequence, tied, ordered, spreadAggregates);
     }
 
-    private void count(CommittedEvent event, long rows, Sightings seen) {
-        if (seen.total() < rows) {
-            report(settlement.ofUnseen(event), event.id(), null, rows - seen.total());
+    private void count(CommittedEvent event, long rows, Sightings seen, long replays) {
+        if (seen.total() + replays < rows) {
+            report(settlement.ofUnseen(event), event.id(), null, rows - seen.total() - replays);
         }
         // Each attempt to send a dead letter again may have left another one, which no consumer of the event has seen.
         long repeats = Math.max(0, (seen.events() > 0 ? seen.events() : seen.deadLetters()) - rows);
@@ -103,7 +106,7 @@ final class Judge {
             report(Kind.DUPLICATED, event.id(), seen.first(), repeats);
         }
         if (seen.deadLetters() > 0) {
-            if (seen.events() == 0) {
+            if (seen.events() + replays == 0) {
                 report(Kind.DEAD_LETTERED, event.id(), seen.first(), 1);
             } else {
                 sentAgain++;

@@ -27,6 +27,7 @@ public final class Reconciliation implements AutoCloseable {
     private final int eventsInMemory;
     private final SpillingSort<CommittedEvent> rows;
     private final SpillingSort<Sighting> sightings;
+private final SpillingSort<Sighting> replays;
 
     /**
      * Nothing noted yet.
@@ -41,6 +42,7 @@ public final class Reconciliation implements AutoCloseable {
         this.eventsInMemory = eventsInMemory;
         rows = new SpillingSort<>(RecordForms.COMMITTED, CommittedEvent.ORDER, folder, eventsInMemory);
         sightings = new SpillingSort<>(RecordForms.SIGHTING, Sighting.ORDER, folder, eventsInMemory);
+replays = new SpillingSort<>(RecordForms.SIGHTING, Sighting.ORDER, folder, eventsInMemory);
     }
 
     /**
@@ -71,6 +73,9 @@ public final class Reconciliation implements AutoCloseable {
         sightings.add(sighting);
     }
 
+/** Notes a deliberate replay. It counts as a delivery but never as a duplicate, and its event's order is not evaluated. */
+public void replayed(Sighting sighting) { replays.add(sighting); }
+
     /**
      * Judges all that was noted until now; may be called again, after more was noted.
      *
@@ -80,7 +85,7 @@ public final class Reconciliation implements AutoCloseable {
         try (SpillingSort<Arrival> arrivals =
                 new SpillingSort<>(RecordForms.ARRIVAL, Arrival.ORDER, folder, eventsInMemory)) {
             Judge judge = new Judge(settlement, findings, arrivals::add);
-            new SideBySide(rows.sorted(), sightings.sorted()).judge(judge);
+            new SideBySide(rows.sorted(), sightings.sorted(), replays.sorted()).judge(judge);
             judge.order(arrivals.sorted());
             return judge.tally();
         }
@@ -89,21 +94,23 @@ public final class Reconciliation implements AutoCloseable {
     @Override
     public void close() {
         rows.close();
-        sightings.close();
+        sightings.close(); replays.close();
     }
 
     /** A merge join on the id. */
     private static final class SideBySide {
         private final Iterator<CommittedEvent> rows;
         private final Iterator<Sighting> sightings;
-        private @Nullable CommittedEvent row;
+        private final Iterator<Sighting> replays;
+private @Nullable Sighting replay;
+private @Nullable CommittedEvent row;
         private @Nullable Sighting sighting;
 
-        SideBySide(Iterator<CommittedEvent> rows, Iterator<Sighting> sightings) {
+        SideBySide(Iterator<CommittedEvent> rows, Iterator<Sighting> sightings, Iterator<Sighting> replays) { this.replays = replays;
             this.rows = rows;
             this.sightings = sightings;
             nextRow();
-            nextSighting();
+            nextSighting(); nextReplay();
         }
 
         void judge(Judge judge) {
@@ -111,8 +118,7 @@ public final class Reconciliation implements AutoCloseable {
                 CommittedEvent event = row;
                 Sighting next = sighting;
                 if (event != null && (next == null || event.id().compareTo(next.id()) <= 0)) {
-                    judge.committed(
-                            event, rowsOf(event.id(), true), rowsOf(event.id(), false), sightingsOf(event.id()));
+                    judge.committed(event, rowsOf(event.id(), true), rowsOf(event.id(), false), sightingsOf(event.id()), replaysOf(event.id()));
                 } else if (next != null) {
                     judge.withoutRow(next.id(), sightingsOf(next.id()));
                 }
@@ -140,7 +146,18 @@ public final class Reconciliation implements AutoCloseable {
             return all;
         }
 
-        private void nextRow() {
+        private long replaysOf(UUID id) {
+long count = 0;
+while (replay != null && replay.id().compareTo(id) <= 0) {
+count += replay.id().equals(id) ? 1 : 0;
+nextReplay();
+}
+return count;
+}
+
+private void nextReplay() { replay = replays.hasNext() ? replays.next() : null; }
+
+private void nextRow() {
             row = rows.hasNext() ? rows.next() : null;
         }
 
