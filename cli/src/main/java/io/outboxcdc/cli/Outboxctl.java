@@ -4,6 +4,7 @@ import io.outboxcdc.cli.bench.BenchCommand;
 import io.outboxcdc.cli.completion.CompletionCommand;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.Invocation;
+import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.cli.consume.ConsumeCommand;
 import io.outboxcdc.cli.demo.DemoCommand;
 import io.outboxcdc.cli.deploy.DeployCommand;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -95,14 +97,26 @@ public final class Outboxctl {
     static CommandLine commandLine(Map<String, String> environment, Interruption interruption) {
         return new CommandLine(new Outboxctl(), new Invocation(environment, interruption))
                 .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExecutionStrategy(Outboxctl::executeEscaped)
                 .setParameterExceptionHandler(Outboxctl::explain)
                 .setExecutionExceptionHandler(new ErrorReport(interruption));
+    }
+
+    /** Help keeps its colors. All other output can quote rows, records or servers, so its control characters are escaped. */
+    private static int executeEscaped(ParseResult parsed) {
+        Integer help = CommandLine.executeHelpRequest(parsed);
+        if (help != null) {
+            return help;
+        }
+        CommandLine root = parsed.commandSpec().commandLine();
+        root.setOut(TerminalText.escaping(root.getOut())).setErr(TerminalText.escaping(root.getErr()));
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     /** The one line that matters, not the page of help that picocli would print below it. */
     private static int explain(ParameterException wrong, String[] arguments) {
         CommandLine command = wrong.getCommandLine();
-        PrintWriter err = command.getErr();
+        PrintWriter err = TerminalText.escaping(command.getErr());
         err.println(command.getCommandName() + ": " + withoutPasswords(wrong, arguments));
         UnmatchedArgumentException.printSuggestions(wrong, err);
         err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");

@@ -180,9 +180,7 @@ class SlotCommandsIT {
         Outboxctl dryRun = run("recreate", "outbox", "--send-again-since", "1h");
         assertThat(dryRun.awaitExit(SOON)).as(dryRun.everything()).isZero();
         assertThat(dryRun.output())
-                .contains(
-                        "recreate  replays the events written since",
-                        "only those that were written before")
+                .contains("recreate  replays the events written since", "only those that were written before")
                 .containsPattern("Replays \\d+ events, including those that Kafka has")
                 .contains("Nothing was changed");
         Outboxctl done = run(

@@ -1,69 +1,94 @@
 package io.outboxcdc.cli.arguments;
 
-import java.nio.file.Files;
-import io.outboxcdc.cli.console.CommandFailure;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import io.outboxcdc.admin.connect.ConnectRestException;
-import java.io.IOException;
-import java.util.Map;
-import picocli.CommandLine.Mixin;
-import java.nio.file.NoSuchFileException;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import picocli.CommandLine.Option;
-import java.util.Optional;
-import java.nio.file.Path;
 import io.outboxcdc.admin.model.Pipeline;
-import picocli.CommandLine.Spec;
+import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.deploy.ConnectorFile;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /** The connector configuration from which a command takes tables, columns, slot and topics. */
 public final class PipelineArguments {
-private static final String DEFAULT_CONNECTOR = "outbox";
+    private static final String DEFAULT_CONNECTOR = "outbox";
 
-@Spec(Spec.Target.MIXEE) private @Nullable CommandSpec command;
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
 
-@Mixin private ConnectArgument connect = new ConnectArgument();
+    @Mixin
+    private ConnectArgument connect = new ConnectArgument();
 
-@Option(names = "--connector", paramLabel = "NAME", description = "Connector at --connect-url whose configuration names the tables, columns, slot and topics (default: " + DEFAULT_CONNECTOR + ").")
-private @Nullable String connector;
+    @Option(
+            names = "--connector",
+            paramLabel = "NAME",
+            description =
+                    "Connector at --connect-url whose configuration names the tables, columns, slot and topics (default: "
+                            + DEFAULT_CONNECTOR + ").")
+    private @Nullable String connector;
 
-@Option(names = "--connector-config", paramLabel = "FILE", description = "Read that configuration from a JSON file instead. Without either, the shipped configuration applies.")
-private @Nullable Path file;
+    @Option(
+            names = "--connector-config",
+            paramLabel = "FILE",
+            description =
+                    "Read that configuration from a JSON file instead. Without either, the shipped configuration applies.")
+    private @Nullable Path file;
 
-/** Empty when no configuration was given. */
-public Optional<Pipeline> read() {
-if (file != null) { return Optional.of(routing(settings(file), file.toString())); }
-if (connector == null && !connect.isGiven()) { return Optional.empty(); }
-String name = Objects.requireNonNullElse(connector, DEFAULT_CONNECTOR);
-try {
-return Optional.of(routing(connect.client().config(name).orElseThrow(() -> new CommandFailure("There is no connector " + name + " at " + connect.url() + ". Check --connector.")), "Connector " + name));
-} catch (ConnectRestException | CommandFailure e) {
-CommandLine line = Objects.requireNonNull(command).commandLine();
-if (connector != null || line.getParseResult().hasMatchedOption("--connect-url")) {
-throw new CommandFailure(String.valueOf(e.getMessage()), e);
-}
-// An exported CONNECT_URL must not break a command that is needed most while Connect is down.
-line.getErr().println("warning: assuming the shipped connector configuration. " + e.getMessage());
-return Optional.empty();
-}
-}
+    /** Empty when no configuration was given. */
+    public Optional<Pipeline> read() {
+        if (file != null) {
+            return Optional.of(routing(settings(file), file.toString()));
+        }
+        if (connector == null && !connect.isGiven()) {
+            return Optional.empty();
+        }
+        String name = Objects.requireNonNullElse(connector, DEFAULT_CONNECTOR);
+        try {
+            return Optional.of(routing(
+                    connect.client()
+                            .config(name)
+                            .orElseThrow(() -> new CommandFailure(
+                                    "There is no connector " + name + " at " + connect.url() + ". Check --connector.")),
+                    "Connector " + name));
+        } catch (ConnectRestException | CommandFailure e) {
+            CommandLine line = Objects.requireNonNull(command).commandLine();
+            if (connector != null || line.getParseResult().hasMatchedOption("--connect-url")) {
+                throw new CommandFailure(String.valueOf(e.getMessage()), e);
+            }
+            // An exported CONNECT_URL must not break a command that is needed most while Connect is down.
+            line.getErr().println("warning: assuming the shipped connector configuration. " + e.getMessage());
+            return Optional.empty();
+        }
+    }
 
-private Map<String, String> settings(Path path) {
-try {
-return ConnectorFile.parse(Files.readString(path)).settings();
-} catch (IOException | IllegalArgumentException e) {
-throw UsageError.of(command, "--connector-config: cannot read " + path + ": " + (e instanceof NoSuchFileException ? "no such file" : e.getMessage()));
-}
-}
+    private Map<String, String> settings(Path path) {
+        try {
+            return ConnectorFile.parse(Files.readString(path)).settings();
+        } catch (IOException | IllegalArgumentException e) {
+            throw UsageError.of(
+                    command,
+                    "--connector-config: cannot read " + path + ": "
+                            + (e instanceof NoSuchFileException ? "no such file" : e.getMessage()));
+        }
+    }
 
-private static Pipeline routing(Map<String, String> settings, String source) {
-Pipeline pipeline = Pipeline.of(settings);
-if (pipeline.routers().isEmpty()) {
-throw new CommandFailure(source + " has no OutboxRouter or EventRouter in its transforms. Name an outbox connector.");
-}
-return pipeline;
-}
+    private static Pipeline routing(Map<String, String> settings, String source) {
+        Pipeline pipeline = Pipeline.of(settings);
+        if (pipeline.routers().isEmpty()) {
+            throw new CommandFailure(
+                    source + " has no OutboxRouter or EventRouter in its transforms. Name an outbox connector.");
+        }
+        return pipeline;
+    }
 }

@@ -1,49 +1,64 @@
 package io.outboxcdc.cli.arguments;
 
-import picocli.CommandLine.Model.CommandSpec;
-import io.outboxcdc.cli.topics.EventTopics;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
-import java.util.Set;
-import picocli.CommandLine.Spec;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.cli.topics.EventTopics;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 /** The topics that a command reads. */
 public final class TopicArguments {
-@Spec(Spec.Target.MIXEE) private @Nullable CommandSpec command;
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
 
-@Option(names = "--topics", paramLabel = "REGEX", description = "Event topics (default: the connector's, or " + EventTopics.SHIPPED_EVENTS + ").")
-private @Nullable String topics;
+    @Option(
+            names = "--topics",
+            paramLabel = "REGEX",
+            description = "Event topics (default: the connector's, or " + EventTopics.SHIPPED_EVENTS + ").")
+    private @Nullable String topics;
 
-@Option(names = "--dead-letter-topic", paramLabel = "TOPIC", description = "Dead-letter topic (default: the connector's, or " + EventTopics.SHIPPED_DEAD_LETTERS + ").")
-private @Nullable String deadLetterTopic;
+    @Option(
+            names = "--dead-letter-topic",
+            paramLabel = "TOPIC",
+            description = "Dead-letter topic (default: the connector's, or " + EventTopics.SHIPPED_DEAD_LETTERS + ").")
+    private @Nullable String deadLetterTopic;
 
-/** Each option overrides the connector's configuration. */
-public EventTopics topics(Optional<Pipeline> connector) {
-EventTopics configured = connector.filter(pipeline -> topics == null || deadLetterTopic == null).map(EventTopics::of).orElseGet(EventTopics::shipped);
-Set<String> deadLetters = deadLetterTopic == null ? configured.deadLetters() : Set.of(deadLetterTopic);
-if (deadLetterTopic == null) { requireResolved(connector, "dead.letter.topic", "--dead-letter-topic"); }
-if (topics == null) {
-requireResolved(connector, "route.topic.replacement", "--topics");
-return new EventTopics(configured.events(), deadLetters, configured.origin());
-}
-try {
-return new EventTopics(Pattern.compile(topics), deadLetters, EventTopics.Origin.GIVEN);
-} catch (PatternSyntaxException e) {
-throw UsageError.of(command, "--topics: '" + topics + "' is not a regular expression: " + e.getDescription() + ".");
-}
-}
+    /** Each option overrides the connector's configuration. */
+    public EventTopics topics(Optional<Pipeline> connector) {
+        EventTopics configured = connector
+                .filter(pipeline -> topics == null || deadLetterTopic == null)
+                .map(EventTopics::of)
+                .orElseGet(EventTopics::shipped);
+        Set<String> deadLetters = deadLetterTopic == null ? configured.deadLetters() : Set.of(deadLetterTopic);
+        if (deadLetterTopic == null) {
+            requireResolved(connector, "dead.letter.topic", "--dead-letter-topic");
+        }
+        if (topics == null) {
+            requireResolved(connector, "route.topic.replacement", "--topics");
+            return new EventTopics(configured.events(), deadLetters, configured.origin());
+        }
+        try {
+            return new EventTopics(Pattern.compile(topics), deadLetters, EventTopics.Origin.GIVEN);
+        } catch (PatternSyntaxException e) {
+            throw UsageError.of(
+                    command, "--topics: '" + topics + "' is not a regular expression: " + e.getDescription() + ".");
+        }
+    }
 
-private void requireResolved(Optional<Pipeline> connector, String option, String flag) {
-for (Router router : connector.map(Pipeline::routers).orElse(List.of())) {
-if (router.options().isReference(option)) {
-throw UsageError.of(command, router.setting(option) + " comes from a config provider. Pass " + flag + ".");
-}
-}
-}
+    private void requireResolved(Optional<Pipeline> connector, String option, String flag) {
+        for (Router router : connector.map(Pipeline::routers).orElse(List.of())) {
+            if (router.options().isReference(option)) {
+                throw UsageError.of(
+                        command, router.setting(option) + " comes from a config provider. Pass " + flag + ".");
+            }
+        }
+    }
 }

@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.demo;
 
 import io.outboxcdc.cli.console.TerminalText;
+
 import java.io.PrintWriter;
 import java.time.LocalDate;
 import java.time.LocalDateTime;

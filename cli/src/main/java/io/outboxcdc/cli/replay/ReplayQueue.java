@@ -1,117 +1,146 @@
 package io.outboxcdc.cli.replay;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
+import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.cli.tables.MappedTable;
+import io.outboxcdc.cli.tables.Sql;
+
 import java.sql.Connection;
-import java.util.function.Function;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import io.outboxcdc.cli.tables.MappedTable;
 import java.util.Optional;
-import io.outboxcdc.admin.catalog.Queries;
-import java.sql.SQLException;
-import io.outboxcdc.cli.tables.Sql;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 /**
  * The rows to replay, in the temporary table {@code again} of the current transaction. A row's own columns are stored as one record
  * literal, so tables of any shape share one order and no column name can clash. Not thread-safe.
  */
 public final class ReplayQueue {
-/** An event that the outbox no longer accepts, and the constraint that rejects it. */
-public record Refusal(String id, String reason) {}
+    /** An event that the outbox no longer accepts, and the constraint that rejects it. */
+    public record Refusal(String id, String reason) {}
 
-private static final String CREATE = """
+    private static final String CREATE = """
             CREATE TEMPORARY TABLE again (target int, id text, ambiguous_id boolean, aggregate_type text, aggregate_id text,
                 created_at timestamptz, committed timestamptz, written timestamptz, serial bigint, nth bigint, place tid,
                 from_relid oid, data text, refusal text) ON COMMIT DROP""";
 
-/** The id guards against a position that was reused since the row was selected. */
-private static final String LOAD = """
+    /** The id guards against a position that was reused since the row was selected. */
+    private static final String LOAD = """
             UPDATE again SET data = event.data
             FROM (SELECT tableoid, ctid, %s, ROW(%s)::text FROM %s) AS event (relid, place, id, data)
             WHERE event.relid = again.from_relid AND event.place = again.place AND event.id IS NOT DISTINCT FROM again.id""";
 
-/**
- * Replayed rows share one commit, so {@code created_at} must give their order next time: no row keeps a time before that of an
- * earlier event of its aggregate. Future times are not propagated, because retention would keep every row that has one.
- */
-private static final String KEEP_TIMES_IN_ORDER = """
+    /**
+     * Replayed rows share one commit, so {@code created_at} must give their order next time: no row keeps a time before that of an
+     * earlier event of its aggregate. Future times are not propagated, because retention would keep every row that has one.
+     */
+    private static final String KEEP_TIMES_IN_ORDER = """
             UPDATE again SET created_at = earlier.latest
             FROM (SELECT ctid AS at, max(created_at) FILTER (WHERE created_at <= statement_timestamp())
                     OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY %s) AS latest FROM again) AS earlier
             WHERE again.ctid = earlier.at AND again.created_at < earlier.latest""".formatted(RowOrder.COLUMNS);
 
-/** A partitioned outbox accepts an id twice, but not with the same time. Later rows shift along and keep their order. */
-private static final String KEEP_KEYS_APART = """
+    /** A partitioned outbox accepts an id twice, but not with the same time. Later rows shift along and keep their order. */
+    private static final String KEEP_KEYS_APART = """
             UPDATE again SET created_at = again.created_at + moved.steps * interval '1 microsecond'
             FROM (SELECT at, count(*) FILTER (WHERE repeats) OVER (PARTITION BY created_at ORDER BY %1$s) AS steps
                 FROM (SELECT ctid AS at, created_at, %1$s,
                     row_number() OVER (PARTITION BY target, id, created_at ORDER BY %1$s) > 1 AS repeats FROM again) AS event) AS moved
             WHERE again.ctid = moved.at AND moved.steps > 0""".formatted(RowOrder.COLUMNS);
 
-/** Rows are moved, not copied: a copy would look like a writer's retry next time. */
-private static final String DELETE = "DELETE FROM %s AS event USING again WHERE event.tableoid = again.from_relid AND event.ctid = again.place";
+    /** Rows are moved, not copied: a copy would look like a writer's retry next time. */
+    private static final String DELETE =
+            "DELETE FROM %s AS event USING again WHERE event.tableoid = again.from_relid AND event.ctid = again.place";
 
-private final Connection connection;
-private final List<MappedTable> outboxes;
-private final List<EventTable> sources;
-private final List<RowWriter> writers = new ArrayList<>();
+    private final Connection connection;
+    private final List<MappedTable> outboxes;
+    private final List<EventTable> sources;
+    private final List<RowWriter> writers = new ArrayList<>();
 
-/** Creates an empty queue, once per transaction. */
-public ReplayQueue(Connection connection, List<MappedTable> outboxes) throws SQLException {
-this.connection = connection;
-this.outboxes = outboxes;
-this.sources = EventTable.all(connection, outboxes);
-// Fail rather than skip the rows that a policy hides.
-Sql.execute(connection, "SET LOCAL row_security = off");
-Sql.execute(connection, CREATE);
-}
+    /** Creates an empty queue, once per transaction. */
+    public ReplayQueue(Connection connection, List<MappedTable> outboxes) throws SQLException {
+        this.connection = connection;
+        this.outboxes = outboxes;
+        this.sources = EventTable.all(connection, outboxes);
+        // Fail rather than skip the rows that a policy hides.
+        Sql.execute(connection, "SET LOCAL row_security = off");
+        Sql.execute(connection, CREATE);
+    }
 
-/** Adds the rows that match each table's condition, without their payloads. */
-public void select(Function<RowOrder, String> condition) throws SQLException {
-boolean commitTimes = Sql.tracksCommitTimes(connection);
-boolean idsMayClash = outboxes.stream().filter(outbox -> !outbox.hasUuids()).count() > 1;
-for (EventTable source : sources) {
-MappedTable outbox = source.outbox();
-RowOrder order = new RowOrder(outbox, commitTimes);
-Sql.execute(connection, "INSERT INTO again SELECT %s, %s, %s, %s, %s, %s, %s, tableoid FROM %s AS event WHERE %s".formatted(
-outboxes.indexOf(outbox), outbox.idText(), idsMayClash && !outbox.hasUuids(), outbox.text(ColumnRole.AGGREGATE_TYPE), outbox.text(ColumnRole.KEY), source.newCreatedAt(), order.values(), source.name(), condition.apply(order)));
-}
-}
+    /** Adds the rows that match each table's condition, without their payloads. */
+    public void select(Function<RowOrder, String> condition) throws SQLException {
+        boolean commitTimes = Sql.tracksCommitTimes(connection);
+        boolean idsMayClash =
+                outboxes.stream().filter(outbox -> !outbox.hasUuids()).count() > 1;
+        for (EventTable source : sources) {
+            MappedTable outbox = source.outbox();
+            RowOrder order = new RowOrder(outbox, commitTimes);
+            Sql.execute(
+                    connection,
+                    "INSERT INTO again SELECT %s, %s, %s, %s, %s, %s, %s, tableoid FROM %s AS event WHERE %s"
+                            .formatted(
+                                    outboxes.indexOf(outbox),
+                                    outbox.idText(),
+                                    idsMayClash && !outbox.hasUuids(),
+                                    outbox.text(ColumnRole.AGGREGATE_TYPE),
+                                    outbox.text(ColumnRole.KEY),
+                                    source.newCreatedAt(),
+                                    order.values(),
+                                    source.name(),
+                                    condition.apply(order)));
+        }
+    }
 
-/** A query for the ids of all rows, queued or not. */
-public String allIds() {
-return sources.stream().map(source -> "SELECT " + source.outbox().idText() + " AS id FROM " + source.name()).collect(Collectors.joining(" UNION ALL "));
-}
+    /** A query for the ids of all rows, queued or not. */
+    public String allIds() {
+        return sources.stream()
+                .map(source -> "SELECT " + source.outbox().idText() + " AS id FROM " + source.name())
+                .collect(Collectors.joining(" UNION ALL "));
+    }
 
-/** Loads the queued rows, and removes and returns those that today's constraints reject. Changes no outbox. */
-public List<Refusal> load(Optional<ReplayMarker> marker) throws SQLException {
-// Autovacuum ignores temporary tables, and writers may be waiting for these plans.
-Sql.execute(connection, "ANALYZE again");
-for (EventTable source : sources) {
-if (!source.detached() || Sql.isTrue(connection, "SELECT EXISTS (SELECT FROM again WHERE from_relid = ?::regclass)", source.name())) {
-MappedTable outbox = source.outbox();
-Map<String, String> values = source.values(connection);
-marker.ifPresent(mark -> values.put(outbox.column(ColumnRole.HEADERS).name(), mark.addedTo(outbox)));
-Sql.execute(connection, LOAD.formatted(outbox.idText(), String.join(", ", values.values()), source.name()));
-}
-}
-Sql.execute(connection, "DELETE FROM again WHERE data IS NULL");
-for (MappedTable outbox : outboxes) {
-RowWriter writer = new RowWriter(outbox, writers.size());
-writer.prepare(connection);
-writers.add(writer);
-}
-return new Queries(connection).list("WITH refused AS (DELETE FROM again WHERE refusal IS NOT NULL RETURNING id, refusal) SELECT * FROM refused ORDER BY id", row -> new Refusal(String.valueOf(row.getString(1)), row.getString(2)));
-}
+    /** Loads the queued rows, and removes and returns those that today's constraints reject. Changes no outbox. */
+    public List<Refusal> load(Optional<ReplayMarker> marker) throws SQLException {
+        // Autovacuum ignores temporary tables, and writers may be waiting for these plans.
+        Sql.execute(connection, "ANALYZE again");
+        for (EventTable source : sources) {
+            if (!source.detached()
+                    || Sql.isTrue(
+                            connection,
+                            "SELECT EXISTS (SELECT FROM again WHERE from_relid = ?::regclass)",
+                            source.name())) {
+                MappedTable outbox = source.outbox();
+                Map<String, String> values = source.values(connection);
+                marker.ifPresent(
+                        mark -> values.put(outbox.column(ColumnRole.HEADERS).name(), mark.addedTo(outbox)));
+                Sql.execute(
+                        connection, LOAD.formatted(outbox.idText(), String.join(", ", values.values()), source.name()));
+            }
+        }
+        Sql.execute(connection, "DELETE FROM again WHERE data IS NULL");
+        for (MappedTable outbox : outboxes) {
+            RowWriter writer = new RowWriter(outbox, writers.size());
+            writer.prepare(connection);
+            writers.add(writer);
+        }
+        return new Queries(connection)
+                .list(
+                        "WITH refused AS (DELETE FROM again WHERE refusal IS NOT NULL RETURNING id, refusal) SELECT * FROM refused ORDER BY id",
+                        row -> new Refusal(String.valueOf(row.getString(1)), row.getString(2)));
+    }
 
-/** Deletes the loaded rows and inserts them again in their order. */
-public void move() throws SQLException {
-for (EventTable source : sources) { Sql.execute(connection, DELETE.formatted(source.name())); }
-Sql.execute(connection, KEEP_TIMES_IN_ORDER);
-Sql.execute(connection, KEEP_KEYS_APART);
-RowWriter.write(connection, writers);
-}
+    /** Deletes the loaded rows and inserts them again in their order. */
+    public void move() throws SQLException {
+        for (EventTable source : sources) {
+            Sql.execute(connection, DELETE.formatted(source.name()));
+        }
+        Sql.execute(connection, KEEP_TIMES_IN_ORDER);
+        Sql.execute(connection, KEEP_KEYS_APART);
+        RowWriter.write(connection, writers);
+    }
 
-public long size() throws SQLException { return Sql.number(connection, "SELECT count(*) FROM again"); }
+    public long size() throws SQLException {
+        return Sql.number(connection, "SELECT count(*) FROM again");
+    }
 }

@@ -1,13 +1,14 @@
 package io.outboxcdc.cli.replay;
 
-import java.util.stream.Collectors;
-import java.sql.Connection;
-import java.util.List;
-import io.outboxcdc.cli.tables.MappedTable;
-import java.sql.SQLException;
-import io.outboxcdc.cli.tables.Sql;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.admin.catalog.CatalogTable.Column;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.cli.tables.MappedTable;
+import io.outboxcdc.cli.tables.Sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Inserts the rows of a {@link ReplayQueue} into one outbox.
@@ -15,8 +16,8 @@ import io.outboxcdc.admin.catalog.CatalogTable.Column;
  * @param target the outbox's number in the queue
  */
 record RowWriter(MappedTable outbox, int target) {
-/** Constraints may have become stricter. All rows are tried at once, and one by one only if that fails. */
-private static final String TRY = """
+    /** Constraints may have become stricter. All rows are tried at once, and one by one only if that fails. */
+    private static final String TRY = """
             DECLARE
                 event record;
             BEGIN
@@ -31,8 +32,8 @@ private static final String TRY = """
                 END LOOP;
             END""";
 
-/** One statement per event, so that command numbers record the order among equal times. */
-private static final String WRITE = """
+    /** One statement per event, so that command numbers record the order among equal times. */
+    private static final String WRITE = """
             DECLARE
                 event record;
             BEGIN
@@ -41,39 +42,66 @@ private static final String WRITE = """
                 END LOOP;
             END""";
 
-private static final String FOREIGN_KEYS = "SELECT format('%I on %s', conname, conrelid::regclass) FROM pg_constraint" + " WHERE confrelid = ?::regclass AND NOT (confdeltype = 'a' AND condeferred)";
+    private static final String FOREIGN_KEYS =
+            "SELECT format('%I on %s', conname, conrelid::regclass) FROM pg_constraint"
+                    + " WHERE confrelid = ?::regclass AND NOT (confdeltype = 'a' AND condeferred)";
 
-static void write(Connection connection, List<RowWriter> writers) throws SQLException {
-String cases = writers.stream().map(writer -> "WHEN " + writer.target + " THEN " + writer.insertEvent(writer.outbox.id().sql()) + ";").collect(Collectors.joining(" "));
-Sql.execute(connection, "DO " + Sql.literal(WRITE.formatted(RowOrder.COLUMNS, cases)));
-}
+    static void write(Connection connection, List<RowWriter> writers) throws SQLException {
+        String cases = writers.stream()
+                .map(writer -> "WHEN " + writer.target + " THEN "
+                        + writer.insertEvent(writer.outbox.id().sql()) + ";")
+                .collect(Collectors.joining(" "));
+        Sql.execute(connection, "DO " + Sql.literal(WRITE.formatted(RowOrder.COLUMNS, cases)));
+    }
 
-/** Checks that rows can be moved, and marks the queued rows that the outbox would reject. */
-void prepare(Connection connection) throws SQLException {
-String table = outbox.id().sql();
-List<String> keys = Sql.texts(connection, FOREIGN_KEYS, table);
-if (!keys.isEmpty()) {
-throw new SQLException("A replay deletes and reinserts rows of " + outbox.name() + ", which would trigger foreign key " + String.join(", ", keys) + ". Drop it, or make it NO ACTION and INITIALLY DEFERRED.");
-}
-// Fails now, before anything has changed, if a privilege or the replica identity is missing.
-Sql.execute(connection, "EXPLAIN DELETE FROM " + table);
-Sql.execute(connection, "CREATE TEMPORARY TABLE shape_%s ON COMMIT DROP AS SELECT %s FROM %s WITH NO DATA".formatted(target, names(), table));
-Sql.execute(connection, "EXPLAIN " + insert(table, "queued") + " FROM again AS queued, " + fields("queued"));
-String trial = "pg_temp.trial_" + target;
-Sql.execute(connection, ("CREATE TEMPORARY TABLE %s (LIKE %s INCLUDING CONSTRAINTS INCLUDING DEFAULTS" + " INCLUDING IDENTITY INCLUDING GENERATED) ON COMMIT DROP").formatted(trial, table));
-Sql.execute(connection, "DO " + Sql.literal(TRY.formatted(insert(trial, "queued"), fields("queued"), target, insertEvent(trial))));
-}
+    /** Checks that rows can be moved, and marks the queued rows that the outbox would reject. */
+    void prepare(Connection connection) throws SQLException {
+        String table = outbox.id().sql();
+        List<String> keys = Sql.texts(connection, FOREIGN_KEYS, table);
+        if (!keys.isEmpty()) {
+            throw new SQLException(
+                    "A replay deletes and reinserts rows of " + outbox.name() + ", which would trigger foreign key "
+                            + String.join(", ", keys) + ". Drop it, or make it NO ACTION and INITIALLY DEFERRED.");
+        }
+        // Fails now, before anything has changed, if a privilege or the replica identity is missing.
+        Sql.execute(connection, "EXPLAIN DELETE FROM " + table);
+        Sql.execute(
+                connection,
+                "CREATE TEMPORARY TABLE shape_%s ON COMMIT DROP AS SELECT %s FROM %s WITH NO DATA"
+                        .formatted(target, names(), table));
+        Sql.execute(connection, "EXPLAIN " + insert(table, "queued") + " FROM again AS queued, " + fields("queued"));
+        String trial = "pg_temp.trial_" + target;
+        Sql.execute(
+                connection,
+                ("CREATE TEMPORARY TABLE %s (LIKE %s INCLUDING CONSTRAINTS INCLUDING DEFAULTS"
+                                + " INCLUDING IDENTITY INCLUDING GENERATED) ON COMMIT DROP")
+                        .formatted(trial, table));
+        Sql.execute(
+                connection,
+                "DO "
+                        + Sql.literal(
+                                TRY.formatted(insert(trial, "queued"), fields("queued"), target, insertEvent(trial))));
+    }
 
-private String insertEvent(String table) { return insert(table, "event") + " FROM " + fields("event"); }
+    private String insertEvent(String table) {
+        return insert(table, "event") + " FROM " + fields("event");
+    }
 
-private String insert(String table, String row) {
-String values = EventTable.preserved(outbox).stream().map(column -> (EventTable.isCreatedAt(column) ? row : "fields") + "." + TableId.quote(column.name())).collect(Collectors.joining(", "));
-return "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT %s".formatted(table, names(), values);
-}
+    private String insert(String table, String row) {
+        String values = EventTable.preserved(outbox).stream()
+                .map(column -> (EventTable.isCreatedAt(column) ? row : "fields") + "." + TableId.quote(column.name()))
+                .collect(Collectors.joining(", "));
+        return "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT %s".formatted(table, names(), values);
+    }
 
-private String fields(String row) { return "CAST(%s.data AS pg_temp.shape_%s) AS fields".formatted(row, target); }
+    private String fields(String row) {
+        return "CAST(%s.data AS pg_temp.shape_%s) AS fields".formatted(row, target);
+    }
 
-private String names() {
-return EventTable.preserved(outbox).stream().map(Column::name).map(TableId::quote).collect(Collectors.joining(", "));
-}
+    private String names() {
+        return EventTable.preserved(outbox).stream()
+                .map(Column::name)
+                .map(TableId::quote)
+                .collect(Collectors.joining(", "));
+    }
 }

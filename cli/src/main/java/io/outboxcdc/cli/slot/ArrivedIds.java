@@ -1,7 +1,5 @@
 package io.outboxcdc.cli.slot;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.outboxcdc.cli.replay.RowOrder;
 import io.outboxcdc.cli.verify.Arrivals;
 
@@ -11,7 +9,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The ids of events that Kafka has, in a table of the database session: there may be more than the heap holds. */
 final class ArrivedIds {
@@ -53,7 +53,7 @@ final class ArrivedIds {
                 PreparedStatement insert = connection.prepareStatement(
                         "INSERT INTO pg_temp.arrived SELECT * FROM unnest(?::text[], ?::boolean[])")) {
             statement.execute("DROP TABLE IF EXISTS pg_temp.arrived");
-statement.execute("CREATE TEMPORARY TABLE arrived (id text, delivered boolean)");
+            statement.execute("CREATE TEMPORARY TABLE arrived (id text, delivered boolean)");
             ArrivedIds ids = new ArrivedIds(insert);
             List<String> topics = arrivals.since(since, ids::add);
             ids.flush();
@@ -83,8 +83,10 @@ statement.execute("CREATE TEMPORARY TABLE arrived (id text, delivered boolean)")
     }
 
     private void add(String id, boolean delivered) {
-// PostgreSQL text cannot hold NUL, so no row has such an id.
-if (id.indexOf(0) < 0) { batch.merge(id, delivered, Boolean::logicalOr); }
+        // PostgreSQL text cannot hold NUL, so no row has such an id.
+        if (id.indexOf(0) < 0) {
+            batch.merge(id, delivered, Boolean::logicalOr);
+        }
         if (batch.size() == BATCH) {
             flush();
         }

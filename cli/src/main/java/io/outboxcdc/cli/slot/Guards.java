@@ -11,9 +11,11 @@ import java.util.Optional;
 /** Why a deed is refused. All reasons at once; each says what was found and what to do. */
 public final class Guards {
 
-    static final String SNAPSHOT = "without an offset the connector takes a snapshot, which duplicates or skips replayed events." + " Set snapshot.mode=no_data first.";
+    static final String SNAPSHOT =
+            "without an offset the connector takes a snapshot, which duplicates or skips replayed events."
+                    + " Set snapshot.mode=no_data first.";
 
-private final String name;
+    private final String name;
     private final Situation situation;
     private final List<String> problems = new ArrayList<>();
 
@@ -26,7 +28,8 @@ private final String name;
     public static List<String> problems(String name, Situation situation, Deed deed, Loss loss) {
         if (situation.slot().filter(slot -> !slot.logical()).isPresent()) {
             return List.of("slot " + name
-                    + " is a physical slot, which belongs to a standby. Start the standby, or if it is gone for good: SELECT pg_drop_replication_slot('" + name + "')");
+                    + " is a physical slot, which belongs to a standby. Start the standby, or if it is gone for good: SELECT pg_drop_replication_slot('"
+                    + name + "')");
         }
         Guards guards = new Guards(name, situation);
         guards.server();
@@ -46,10 +49,11 @@ private final String name;
     }
 
     static String howToStop(Reader reader) {
-return "Stop it with PUT /connectors/" + reader.name() + "/stop. Strimzi undoes that: set spec.state: stopped on the KafkaConnector instead.";
-}
+        return "Stop it with PUT /connectors/" + reader.name()
+                + "/stop. Strimzi undoes that: set spec.state: stopped on the KafkaConnector instead.";
+    }
 
-private void server() {
+    private void server() {
         if (situation.server().standby()) {
             problems.add("the server is a standby, and its slots are copies. Connect to the primary.");
         }
@@ -127,14 +131,12 @@ private void server() {
 
     private void recreate(Deed.Recreate deed) {
         if (!situation.server().prepared().isEmpty()) {
-            problems.add(
-                    "these prepared transactions would block the creation of a slot: "
-                            + String.join(", ", situation.server().prepared())
-                            + ". End each in its database: COMMIT PREPARED or ROLLBACK PREPARED.");
+            problems.add("these prepared transactions would block the creation of a slot: "
+                    + String.join(", ", situation.server().prepared())
+                    + ". End each in its database: COMMIT PREPARED or ROLLBACK PREPARED.");
         }
         if (deed.sendAgainSince().isPresent() && situation.publication().isEmpty()) {
-            problems.add("the publication of slot " + name
-                    + " is unknown. Pass --connect-url.");
+            problems.add("the publication of slot " + name + " is unknown. Pass --connect-url.");
         }
         situation.delivered().ifPresent(offset -> forget(offset, "which is invalid for a new slot"));
     }
@@ -143,7 +145,8 @@ private void server() {
     private void registry() {
         if (!situation.server().mayRegister()) {
             problems.add(
-                    "this role cannot update the slot registry (outbox_slot), which protects undelivered rows from retention. Log in" + " as a member of the outbox's owner role with REPLICATION, or as a superuser.");
+                    "this role cannot update the slot registry (outbox_slot), which protects undelivered rows from retention. Log in"
+                            + " as a member of the outbox's owner role with REPLICATION, or as a superuser.");
         }
     }
 

@@ -45,8 +45,7 @@ public final class LossReading {
             """.formatted(Pgoutput.COMMITTED_AFTER);
 
     /** Where nothing is sent again. */
-    private static final Loss MEANWHILE =
-            new Loss(0, Optional.empty(), "commits during the recreation are skipped");
+    private static final Loss MEANWHILE = new Loss(0, Optional.empty(), "commits during the recreation are skipped");
 
     /** The slot's own WAL says nothing of these, and sending again ends the note that keeps their rows. */
     private static final Loss OWED = new Loss(0, Optional.empty(), "a replay is pending from an earlier failure");

@@ -106,9 +106,11 @@ public record Situation(Server server, Optional<Slot> slot, Optional<Reader> rea
             return config.getOrDefault("publication.name", DEFAULT_PUBLICATION).trim();
         }
 
-        boolean isStopped() { return state.equals("STOPPED") && tasks == 0; }
+        boolean isStopped() {
+            return state.equals("STOPPED") && tasks == 0;
+        }
 
-/** Up to here Kafka has everything: a transaction that ends later may not be there. */
+        /** Up to here Kafka has everything: a transaction that ends later may not be there. */
         Optional<Lsn> delivered() {
             return offset.flatMap(found -> found.committed().or(found::processed));
         }

@@ -16,7 +16,12 @@ import java.util.concurrent.Callable;
 /** Gives up what a slot has not delivered, up to a position. */
 @Command(
         name = "advance",
-        description = {"Advances a slot so that the server can remove WAL.", "The default target is the connector's stored offset, which loses nothing. A later position skips events;" + " their rows stay in the outbox for a replay.", "WAL is removed at the next checkpoint. A crash before then undoes the advance."})
+        description = {
+            "Advances a slot so that the server can remove WAL.",
+            "The default target is the connector's stored offset, which loses nothing. A later position skips events;"
+                    + " their rows stay in the outbox for a replay.",
+            "WAL is removed at the next checkpoint. A crash before then undoes the advance."
+        })
 final class SlotAdvanceCommand implements Callable<Integer> {
 
     private static final String END = "end";
@@ -49,10 +54,12 @@ final class SlotAdvanceCommand implements Callable<Integer> {
             }
             return new Deed.Advance(Lsn.parse(to));
         }
-        return new Deed.Advance(situation
-                .delivered()
-                .orElseThrow(
-                        () -> new CommandFailure("Kafka Connect has stored no offset for this slot, so no position is known to be safe. Pass one: --to LSN")));
+        return new Deed.Advance(
+                situation
+                        .delivered()
+                        .orElseThrow(
+                                () -> new CommandFailure(
+                                        "Kafka Connect has stored no offset for this slot, so no position is known to be safe. Pass one: --to LSN")));
     }
 
     /** The options that this deed needs beside those of all. */

@@ -5,7 +5,10 @@ import picocli.CommandLine.Command;
 /** What is done to a slot by a person only, one subcommand each. */
 @Command(
         name = "slot",
-        description = {"Manages a replication slot.", "advance, drop and recreate need a stopped connector, and are dry runs until --confirm repeats the slot's name."},
+        description = {
+            "Manages a replication slot.",
+            "advance, drop and recreate need a stopped connector, and are dry runs until --confirm repeats the slot's name."
+        },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {SlotAdvanceCommand.class, SlotDropCommand.class, SlotRecreateCommand.class})
 public final class SlotCommand {}

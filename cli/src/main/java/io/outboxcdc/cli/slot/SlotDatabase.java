@@ -1,13 +1,12 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
-import java.util.Comparator;
-import io.outboxcdc.cli.tables.OutboxTables;
-import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.slot.Situation.Server;
 import io.outboxcdc.cli.slot.Situation.Slot;
 import io.outboxcdc.cli.slot.SlotRegistry.Registration;
+import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.monitor.core.Lsn;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +14,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,21 +39,21 @@ public final class SlotDatabase {
                     AS prepared
             """;
 
-    
-
     private final Connection connection;
     private final String name;
     private final int version;
-private final List<TableId> outboxes;
-private final SlotRegistry registry;
+    private final List<TableId> outboxes;
+    private final SlotRegistry registry;
 
     /** The slot {@code name}, over a connection in auto-commit mode. */
-    public SlotDatabase(Connection connection, String name) throws SQLException { this(connection, name, List.of(OutboxTables.DEFAULT_TABLE)); }
+    public SlotDatabase(Connection connection, String name) throws SQLException {
+        this(connection, name, List.of(OutboxTables.DEFAULT_TABLE));
+    }
 
-/** The same for a slot that reads these tables instead of {@code public.outbox}. */
-public SlotDatabase(Connection connection, String name, List<TableId> outboxes) throws SQLException {
-this.outboxes = outboxes;
-this.registry = SlotRegistry.of(connection, name, outboxes);
+    /** The same for a slot that reads these tables instead of {@code public.outbox}. */
+    public SlotDatabase(Connection connection, String name, List<TableId> outboxes) throws SQLException {
+        this.outboxes = outboxes;
+        this.registry = SlotRegistry.of(connection, name, outboxes);
         this.connection = connection;
         this.name = name;
         this.version = connection.getMetaData().getDatabaseMajorVersion();
@@ -77,12 +77,16 @@ this.registry = SlotRegistry.of(connection, name, outboxes);
             message.execute();
         }
         for (TableId outbox : outboxes) {
-TableId log = Sql.related(outbox, "slot_log");
-if (Sql.exists(connection, log, "to_lsn") && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'INSERT')", log.sql())) {
-try (PreparedStatement row = connection.prepareStatement("INSERT INTO " + log.sql() + " (action, slot_name, from_lsn, to_lsn, lost) VALUES (?, ?, ?::pg_lsn, ?::pg_lsn, ?)")) {
-set(row, 1, deed, from, to, loss);
-row.execute();
-} } }
+            TableId log = Sql.related(outbox, "slot_log");
+            if (Sql.exists(connection, log, "to_lsn")
+                    && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'INSERT')", log.sql())) {
+                try (PreparedStatement row = connection.prepareStatement("INSERT INTO " + log.sql()
+                        + " (action, slot_name, from_lsn, to_lsn, lost) VALUES (?, ?, ?::pg_lsn, ?::pg_lsn, ?)")) {
+                    set(row, 1, deed, from, to, loss);
+                    row.execute();
+                }
+            }
+        }
     }
 
     private void set(
@@ -113,7 +117,9 @@ row.execute();
         }
         if (deed instanceof Deed.Recreate) {
             boolean failover = situation.slot().map(Slot::failover).orElse(true);
-            Sql.execute(connection, "SELECT pg_create_logical_replication_slot(?, 'pgoutput'"
+            Sql.execute(
+                    connection,
+                    "SELECT pg_create_logical_replication_slot(?, 'pgoutput'"
                             + (version >= FAILOVER_SINCE ? ", failover => " + failover : "") + ")",
                     name);
         }
@@ -132,13 +138,16 @@ row.execute();
         }
     }
 
-    SlotRegistry registry() { return registry; }
+    SlotRegistry registry() {
+        return registry;
+    }
 
     private Server server() throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(SERVER);
                 ResultSet row = query.executeQuery()) {
             row.next();
-            Optional<Registration> registration = registry.read().stream().max(Comparator.comparing(Registration::replayPending));
+            Optional<Registration> registration =
+                    registry.read().stream().max(Comparator.comparing(Registration::replayPending));
             return new Server(
                     row.getString("identifier"),
                     row.getString("database"),
@@ -155,6 +164,16 @@ row.execute();
     }
 
     private Optional<Slot> slot() throws SQLException {
-return new CatalogReader(connection).slot(name).map(slot -> new Slot(slot.logical(), slot.database(), slot.activePid(), slot.lost(), slot.failover(), slot.synced(), slot.restart().map(lsn -> new Lsn(lsn.asLong())), slot.confirmed().map(lsn -> new Lsn(lsn.asLong()))));
-}
+        return new CatalogReader(connection)
+                .slot(name)
+                .map(slot -> new Slot(
+                        slot.logical(),
+                        slot.database(),
+                        slot.activePid(),
+                        slot.lost(),
+                        slot.failover(),
+                        slot.synced(),
+                        slot.restart().map(lsn -> new Lsn(lsn.asLong())),
+                        slot.confirmed().map(lsn -> new Lsn(lsn.asLong()))));
+    }
 }

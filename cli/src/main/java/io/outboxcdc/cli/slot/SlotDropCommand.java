@@ -8,7 +8,10 @@ import java.util.concurrent.Callable;
 /** Removes a slot. */
 @Command(
         name = "drop",
-        description = {"Drops a slot and releases its WAL. Its undelivered events are skipped.", "Keeps the connector's stored offset, so that a restarted connector fails instead of silently creating a new slot."})
+        description = {
+            "Drops a slot and releases its WAL. Its undelivered events are skipped.",
+            "Keeps the connector's stored offset, so that a restarted connector fails instead of silently creating a new slot."
+        })
 final class SlotDropCommand implements Callable<Integer> {
 
     @Mixin

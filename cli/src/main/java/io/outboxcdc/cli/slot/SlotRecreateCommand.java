@@ -1,7 +1,5 @@
 package io.outboxcdc.cli.slot;
 
-import java.util.Properties;
-import java.util.stream.Stream;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.TimeText;
 import io.outboxcdc.cli.arguments.TopicArguments;
@@ -17,12 +15,17 @@ import picocli.CommandLine.Spec;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** Makes a slot anew. */
 @Command(
         name = "recreate",
-        description = {"Recreates a slot at the end of the WAL. Retention deletes nothing until the skipped events are replayed.", "Waits for open write transactions first; the old slot stays until they end."})
+        description = {
+            "Recreates a slot at the end of the WAL. Retention deletes nothing until the skipped events are replayed.",
+            "Waits for open write transactions first; the old slot stays until they end."
+        })
 final class SlotRecreateCommand implements Callable<Integer> {
 
     @Mixin
@@ -33,7 +36,8 @@ final class SlotRecreateCommand implements Callable<Integer> {
             paramLabel = "TIME",
             description =
                     "Replay the events written since this time, in order: 2026-11-30T12:00:00Z, or 2h for two hours ago. Use the time"
-+ " of the last delivered event minus your longest transaction. With --bootstrap-servers, events that Kafka" + " already has are skipped. Writers block during the replay.")
+                            + " of the last delivered event minus your longest transaction. With --bootstrap-servers, events that Kafka"
+                            + " already has are skipped. Writers block during the replay.")
     private @Nullable String sendAgainSince;
 
     @Mixin
@@ -52,13 +56,18 @@ final class SlotRecreateCommand implements Callable<Integer> {
     }
 
     private Optional<SlotArguments.Kafka> arrivals() {
-if (sendAgainSince == null && Stream.of("--bootstrap-servers", "--kafka-config").anyMatch(command.commandLine().getParseResult()::hasMatchedOption)) {
-throw UsageError.of(command, "The Kafka options apply only with --replay-since.");
-}
-if (sendAgainSince == null || !kafka.areGiven()) { return Optional.empty(); }
-Properties client = kafka.client();
-VerifyProgress progress = new VerifyProgress(command.commandLine().getErr());
-return Optional.of((tables, connection) -> new Arrivals(client, tables.narrow(connection, topics.topics(tables.connector())), progress));
+        if (sendAgainSince == null
+                && Stream.of("--bootstrap-servers", "--kafka-config")
+                        .anyMatch(command.commandLine().getParseResult()::hasMatchedOption)) {
+            throw UsageError.of(command, "The Kafka options apply only with --replay-since.");
+        }
+        if (sendAgainSince == null || !kafka.areGiven()) {
+            return Optional.empty();
+        }
+        Properties client = kafka.client();
+        VerifyProgress progress = new VerifyProgress(command.commandLine().getErr());
+        return Optional.of((tables, connection) ->
+                new Arrivals(client, tables.narrow(connection, topics.topics(tables.connector())), progress));
     }
 
     private Instant time(String text) {

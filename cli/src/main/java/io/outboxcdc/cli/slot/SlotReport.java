@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.slot;
 
-import io.outboxcdc.cli.replay.ReplayQueue;
 import io.outboxcdc.cli.console.TerminalText;
+import io.outboxcdc.cli.replay.ReplayQueue;
 import io.outboxcdc.cli.slot.Situation.Slot;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.StoredOffset;
@@ -16,8 +16,6 @@ import java.util.Optional;
 
 /** What a command about a slot says. */
 final class SlotReport {
-
-    
 
     private static final String ALL_OF_THEM =
             ", including those that Kafka has. Deduplicate on the id header, or pass --bootstrap-servers to skip them.";
@@ -69,12 +67,14 @@ final class SlotReport {
         if (again.isPresent() && !loss.isNone()) {
             line("  If any of these may be missing from Kafka, choose an earlier time.");
         } else if (!loss.isNone()) {
-            line("  Skipped events stay in the outbox unless they were deleted. To replay them, run outboxctl slot recover.");
+            line(
+                    "  Skipped events stay in the outbox unless they were deleted. To replay them, run outboxctl slot recover.");
         }
         if (deed instanceof Deed.Drop
                 && situation.reader().isPresent()
                 && situation.delivered().isEmpty()) {
-            line("  Without a stored offset, the connector silently creates a new slot when it starts. Keep it stopped.");
+            line(
+                    "  Without a stored offset, the connector silently creates a new slot when it starts. Keep it stopped.");
         }
         out.flush();
     }
@@ -85,15 +85,20 @@ final class SlotReport {
         line("  Replays " + rehearsal.events() + " events"
                 + topics.map(SlotReport::which).orElse(ALL_OF_THEM));
         if (rehearsal.repeats() > 0) {
-            line("  Kafka already has " + rehearsal.repeats() + " of them. They follow a missing event of their aggregate, or an id that several" + " rows share, and are duplicated so that the newest event comes last.");
+            line("  Kafka already has " + rehearsal.repeats()
+                    + " of them. They follow a missing event of their aggregate, or an id that several"
+                    + " rows share, and are duplicated so that the newest event comes last.");
         }
         if (!rehearsal.byCommit()) {
-            line("  track_commit_timestamp is off, so they are ordered by creation time, or without one by generated id or transaction id." + " That is the commit order if writers lock the aggregate first.");
+            line(
+                    "  track_commit_timestamp is off, so they are ordered by creation time, or without one by generated id or transaction id."
+                            + " That is the commit order if writers lock the aggregate first.");
         }
         if (!refused.isEmpty()) {
-            line("  Cannot replay " + refused.size()
-                    + ", which violate the outbox's current constraints:");
-            refused.stream().limit(MOST_REFUSALS).forEach(event -> line("    " + TerminalText.line(event.id() + ": " + event.reason())));
+            line("  Cannot replay " + refused.size() + ", which violate the outbox's current constraints:");
+            refused.stream()
+                    .limit(MOST_REFUSALS)
+                    .forEach(event -> line("    " + TerminalText.line(event.id() + ": " + event.reason())));
         }
         out.flush();
     }
@@ -131,7 +136,7 @@ final class SlotReport {
         }
         options.addAll(List.of("--server", situation.server().identifier(), "--confirm", name));
         line("Nothing was changed. To proceed, rerun the command with these options:");
-        line("  " +  String.join(" ", options));
+        line("  " + String.join(" ", options));
         if (deed instanceof Deed.Recreate) {
             line(
                     "Keep the connector stopped until then: without a stored offset it creates its own slot and skips the missing events.");
@@ -161,8 +166,9 @@ final class SlotReport {
         if (deed instanceof Deed.Recreate recreate) {
             return Optional.of(
                     recreate.sendAgainSince().isEmpty()
-                            ? "run outboxctl slot recover to replay the skipped events. After a manual replay instead, delete the slot's" + " row from outbox_slot, apply 50_grants.sql and resume the connector."
-: "resume the connector and run outboxctl verify, with --at-least-once if events were duplicated.");
+                            ? "run outboxctl slot recover to replay the skipped events. After a manual replay instead, delete the slot's"
+                                    + " row from outbox_slot, apply 50_grants.sql and resume the connector."
+                            : "resume the connector and run outboxctl verify, with --at-least-once if events were duplicated.");
         }
         return Optional.of(
                 loss.isNone()
@@ -171,12 +177,15 @@ final class SlotReport {
     }
 
     void resumed(Situation.Reader reader) {
-warn("connector " + reader.name() + " was resumed by something else. The replay is complete, and the connector will deliver it.");
-}
+        warn("connector " + reader.name()
+                + " was resumed by something else. The replay is complete, and the connector will deliver it.");
+    }
 
-void warn(String warning) { line("warning: " + warning); }
+    void warn(String warning) {
+        line("warning: " + warning);
+    }
 
-private void line(String text) {
+    private void line(String text) {
         out.println(text);
     }
 }

@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.tail;
 
-import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Interruption;
@@ -50,9 +50,10 @@ public final class TailCommand implements Callable<Integer> {
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
 
-    @Mixin private PipelineArguments pipeline = new PipelineArguments();
+    @Mixin
+    private PipelineArguments pipeline = new PipelineArguments();
 
-@Mixin
+    @Mixin
     private TopicArguments topics = new TopicArguments();
 
     @Option(names = "--from-beginning", description = "Begin with the oldest event that the topics hold.")

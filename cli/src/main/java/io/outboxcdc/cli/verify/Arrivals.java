@@ -1,8 +1,7 @@
 package io.outboxcdc.cli.verify;
 
-import java.util.function.BiConsumer;
-import io.outboxcdc.cli.topics.HeaderText;
 import io.outboxcdc.cli.topics.EventTopics;
+import io.outboxcdc.cli.topics.HeaderText;
 import org.apache.kafka.common.TopicPartition;
 
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** The events and dead letters that a {@code read_committed} consumer finds in their topics. Not thread-safe. */
 public final class Arrivals {
@@ -36,12 +36,18 @@ public final class Arrivals {
      * @throws CannotVerifyException when Kafka cannot be read, or a producer's transaction does not end
      */
     public List<String> since(Instant since, BiConsumer<String, Boolean> idAndDelivered) throws InterruptedException {
-try (Topics topics = Topics.connect(client, eventTopics, false)) {
+        try (Topics topics = Topics.connect(client, eventTopics, false)) {
             // Transactions are waited for in the partitions that this has found.
             topics.ends();
             awaitTransactions(topics);
             Map<TopicPartition, Long> ends = topics.ends();
-            topics.read(topics.from(since.minus(Retention.CLOCKS), ends), ends, (record, position) -> HeaderText.of(record.headers(), HeaderText.ID).ifPresent(id -> idAndDelivered.accept(id, !eventTopics.deadLetters().contains(record.topic()))), progress);
+            topics.read(
+                    topics.from(since.minus(Retention.CLOCKS), ends),
+                    ends,
+                    (record, position) -> HeaderText.of(record.headers(), HeaderText.ID)
+                            .ifPresent(id -> idAndDelivered.accept(
+                                    id, !eventTopics.deadLetters().contains(record.topic()))),
+                    progress);
             return topics.names().stream()
                     .filter(name -> !eventTopics.deadLetters().contains(name))
                     .sorted()
@@ -52,9 +58,8 @@ try (Topics topics = Topics.connect(client, eventTopics, false)) {
     private void awaitTransactions(Topics topics) throws InterruptedException {
         Set<TopicPartition> open = topics.awaitTransactions(OPEN_TRANSACTIONS, progress);
         if (!open.isEmpty()) {
-            throw new CannotVerifyException(
-                    "A producer's transaction is open in " + open
-                            + " and hides later records. If it does not end, run kafka-transactions.sh find-hanging.");
+            throw new CannotVerifyException("A producer's transaction is open in " + open
+                    + " and hides later records. If it does not end, run kafka-transactions.sh find-hanging.");
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.verify;
 
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import io.outboxcdc.client.ledger.Finding;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.util.Optional;
 
@@ -26,6 +26,6 @@ public interface FindingSink {
      */
     void take(Finding finding, String id, Optional<Place> place);
 
-/** Takes each record of the event that {@link VerifyOptions#eventId} names. */
-default void found(ConsumerRecord<?, ?> record, boolean deadLetter) {}
+    /** Takes each record of the event that {@link VerifyOptions#eventId} names. */
+    default void found(ConsumerRecord<?, ?> record, boolean deadLetter) {}
 }

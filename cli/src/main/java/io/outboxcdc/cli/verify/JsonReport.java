@@ -1,6 +1,5 @@
 package io.outboxcdc.cli.verify;
 
-import java.util.List;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.outboxcdc.client.ledger.Finding;
@@ -14,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
@@ -116,8 +116,8 @@ public final class JsonReport implements FindingSink, AutoCloseable {
 
     private static void writeScope(JsonGenerator json, VerifyOptions options, VerifyResult result) throws IOException {
         List<String> named = options.tables().named();
-json.writeStringField("table", String.join(",", named.isEmpty() ? result.tables() : named));
-strings(json, "tables", result.tables());
+        json.writeStringField("table", String.join(",", named.isEmpty() ? result.tables() : named));
+        strings(json, "tables", result.tables());
         strings(json, "slots", options.slots());
         json.writeStringField("slot_state", name(result.slots()));
         json.writeStringField("since", options.since().map(Object::toString).orElse(null));

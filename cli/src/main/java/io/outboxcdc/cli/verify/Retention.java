@@ -27,8 +27,7 @@ record Retention(Optional<Instant> droppedUntil, String reason) {
     static Retention of(
             TopicPartition partition, boolean beginWasDropped, Instant first, @Nullable Config config, Instant now) {
         if (value(config, TopicConfig.CLEANUP_POLICY_CONFIG).contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
-            return new Retention(
-                    Optional.of(now), "topic " + partition.topic() + " is compacted");
+            return new Retention(Optional.of(now), "topic " + partition.topic() + " is compacted");
         }
         if (!beginWasDropped) {
             return OF_ALL;

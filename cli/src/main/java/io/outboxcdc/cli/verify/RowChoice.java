@@ -2,6 +2,7 @@ package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.cli.tables.MappedTable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -32,11 +33,11 @@ record RowChoice(String asked, String read, Optional<String> sharingAnId, List<O
      * @throws CannotVerifyException when a time is asked for, and the table has none
      */
     static RowChoice of(VerifyOptions options, OutboxColumns columns, boolean sinceCommit, boolean onlyTable) {
-MappedTable table = columns.mapped();
-if (options.eventId().isPresent()) {
-return new RowChoice("true", table.idIn(List.of(options.eventId().get())), Optional.empty(), List.of());
-}
-Optional<String> committed = commitTime(columns, sinceCommit);
+        MappedTable table = columns.mapped();
+        if (options.eventId().isPresent()) {
+            return new RowChoice("true", table.idIn(List.of(options.eventId().get())), Optional.empty(), List.of());
+        }
+        Optional<String> committed = commitTime(columns, sinceCommit);
         List<Object> values = new ArrayList<>();
         List<String> asked = new ArrayList<>(List.of("true"));
         options.since().ifPresent(since -> asked.add(since(since, time(columns), committed, values)));
@@ -49,22 +50,26 @@ Optional<String> committed = commitTime(columns, sinceCommit);
             return new RowChoice(all, "true", Optional.empty(), List.copyOf(values));
         }
         String wanted = table.text(ColumnRole.AGGREGATE_TYPE) + " = ANY (?)";
-if (!onlyTable) {
-// Any row may share its id with a selected row of another table.
-values.add(options.aggregateTypes().toArray(String[]::new));
-return new RowChoice(all + " AND " + wanted, "true", Optional.empty(), List.copyOf(values));
-}
-String sharingAnId = "(%1$s) IS NOT TRUE AND %3$s IN (SELECT %3$s FROM %2$s WHERE %1$s)".formatted(wanted, table.name(), table.sql(ColumnRole.ID));
+        if (!onlyTable) {
+            // Any row may share its id with a selected row of another table.
+            values.add(options.aggregateTypes().toArray(String[]::new));
+            return new RowChoice(all + " AND " + wanted, "true", Optional.empty(), List.copyOf(values));
+        }
+        String sharingAnId = "(%1$s) IS NOT TRUE AND %3$s IN (SELECT %3$s FROM %2$s WHERE %1$s)"
+                .formatted(wanted, table.name(), table.sql(ColumnRole.ID));
         values.addAll(Collections.nCopies(3, options.aggregateTypes().toArray(String[]::new)));
         return new RowChoice(all, wanted, Optional.of(sharingAnId), List.copyOf(values));
     }
 
     private static String time(OutboxColumns columns) {
-return columns.time(true).orElseThrow(() -> new CannotVerifyException("--since and --until need a time for each row. Table " + columns.table()
-+ " has no created_at or table.field.event.timestamp column, and track_commit_timestamp is off."));
-}
+        return columns.time(true)
+                .orElseThrow(
+                        () -> new CannotVerifyException(
+                                "--since and --until need a time for each row. Table " + columns.table()
+                                        + " has no created_at or table.field.event.timestamp column, and track_commit_timestamp is off."));
+    }
 
-private static Optional<String> commitTime(OutboxColumns columns, boolean sinceCommit) {
+    private static Optional<String> commitTime(OutboxColumns columns, boolean sinceCommit) {
         if (columns.relayed()) {
             // The relay's mark overwrites the time of a row's commit, and comes after it.
             return Optional.of("coalesce(published_at, 'infinity')");

@@ -1,16 +1,16 @@
 package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
-import org.postgresql.replication.LogSequenceNumber;
-import java.util.Optional;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.cli.verify.OutboxDatabase.RowsRead;
+import org.postgresql.replication.LogSequenceNumber;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Whether everything that was read has been published, as far as the one knows who publishes. The connector confirms to its
@@ -31,8 +31,6 @@ public enum SlotState {
     RELAYING;
 
     private static final long POLL_MILLIS = 200;
-
-    
 
     /** Waits until all of the rows are dealt with, or cannot be, or the time is over. */
     static SlotState await(
@@ -61,24 +59,37 @@ public enum SlotState {
 
     /** A slot's name is of the whole server, and that of another database has seen none of these rows. */
     private static void requireOfThisDatabase(Connection connection, List<String> slots) throws SQLException {
-for (String name : slots) {
-String database = new CatalogReader(connection).slot(name).map(ReplicationSlot::database).orElse("");
-if (!database.isEmpty() && !database.equals(currentDatabase(connection))) {
-throw new CannotVerifyException("Wrong database: slot " + name + " belongs to database " + database + ". Check --jdbc-url and --slot.");
-} } }
+        for (String name : slots) {
+            String database = new CatalogReader(connection)
+                    .slot(name)
+                    .map(ReplicationSlot::database)
+                    .orElse("");
+            if (!database.isEmpty() && !database.equals(currentDatabase(connection))) {
+                throw new CannotVerifyException("Wrong database: slot " + name + " belongs to database " + database
+                        + ". Check --jdbc-url and --slot.");
+            }
+        }
+    }
 
-private static SlotState read(Connection connection, List<String> slots, String position) throws SQLException {
-SlotState state = CONFIRMED;
-for (String name : slots) {
-Optional<ReplicationSlot> slot = new CatalogReader(connection).slot(name);
-if (slot.isEmpty() || slot.get().lost() || !slot.get().database().equals(currentDatabase(connection))) {
-return Sql.isTrue(connection, "SELECT pg_is_in_recovery()") ? ELSEWHERE : MISSING;
-}
-if (slot.get().confirmed().filter(lsn -> lsn.compareTo(LogSequenceNumber.valueOf(position)) >= 0).isEmpty()) { state = BEHIND; }
-}
-return state;
-}
+    private static SlotState read(Connection connection, List<String> slots, String position) throws SQLException {
+        SlotState state = CONFIRMED;
+        for (String name : slots) {
+            Optional<ReplicationSlot> slot = new CatalogReader(connection).slot(name);
+            if (slot.isEmpty() || slot.get().lost() || !slot.get().database().equals(currentDatabase(connection))) {
+                return Sql.isTrue(connection, "SELECT pg_is_in_recovery()") ? ELSEWHERE : MISSING;
+            }
+            if (slot.get()
+                    .confirmed()
+                    .filter(lsn -> lsn.compareTo(LogSequenceNumber.valueOf(position)) >= 0)
+                    .isEmpty()) {
+                state = BEHIND;
+            }
+        }
+        return state;
+    }
 
-/** Behind a pooler, the name in the URL can be an alias. */
-private static String currentDatabase(Connection connection) throws SQLException { return Sql.texts(connection, "SELECT current_database()").get(0); }
+    /** Behind a pooler, the name in the URL can be an alias. */
+    private static String currentDatabase(Connection connection) throws SQLException {
+        return Sql.texts(connection, "SELECT current_database()").get(0);
+    }
 }

@@ -1,8 +1,9 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.tables.MappedTable;
 import io.outboxcdc.cli.tables.Sql;
-import io.outboxcdc.admin.model.TableId;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -53,26 +54,48 @@ final class TakenOffPartitions {
     }
 
     /** The statement that makes the list readable; empty text if it already is. */
-static String missingGrant(Connection connection, TableId table, String role) throws SQLException {
-String grant = "SELECT format(' GRANT SELECT ON %1$I.%2$I, %1$I.%3$I TO %4$s;', ?, ?, ?, ?)";
-return areHidden(connection, table) ? Sql.texts(connection, grant, table.schema(), Sql.related(table, "partition").name(), Sql.related(table, "slot").name(), role).get(0) : "";
-}
+    static String missingGrant(Connection connection, TableId table, String role) throws SQLException {
+        String grant = "SELECT format(' GRANT SELECT ON %1$I.%2$I, %1$I.%3$I TO %4$s;', ?, ?, ?, ?)";
+        return areHidden(connection, table)
+                ? Sql.texts(
+                                connection,
+                                grant,
+                                table.schema(),
+                                Sql.related(table, "partition").name(),
+                                Sql.related(table, "slot").name(),
+                                role)
+                        .get(0)
+                : "";
+    }
 
-/** The partitions that may have rows in the selected time range. */
-static List<String> read(Connection connection, List<MappedTable> tables, VerifyOptions options) throws SQLException {
-List<String> partitions = new ArrayList<>();
-for (MappedTable table : tables) {
-if (listing(connection, table.id()) == Listing.READABLE) { partitions.addAll(waiting(connection, table.id(), options)); }
-}
-return partitions;
-}
+    /** The partitions that may have rows in the selected time range. */
+    static List<String> read(Connection connection, List<MappedTable> tables, VerifyOptions options)
+            throws SQLException {
+        List<String> partitions = new ArrayList<>();
+        for (MappedTable table : tables) {
+            if (listing(connection, table.id()) == Listing.READABLE) {
+                partitions.addAll(waiting(connection, table.id(), options));
+            }
+        }
+        return partitions;
+    }
 
-private static Listing listing(Connection connection, TableId table) throws SQLException {
-return Listing.valueOf(Sql.texts(connection, LISTING, Sql.related(table, "partition").sql(), Sql.related(table, "slot").sql(), table.sql()).get(0));
-}
+    private static Listing listing(Connection connection, TableId table) throws SQLException {
+        return Listing.valueOf(Sql.texts(
+                        connection,
+                        LISTING,
+                        Sql.related(table, "partition").sql(),
+                        Sql.related(table, "slot").sql(),
+                        table.sql())
+                .get(0));
+    }
 
-private static List<String> waiting(Connection connection, TableId table, VerifyOptions options) throws SQLException {
-try (PreparedStatement query = connection.prepareStatement(WAITING.formatted(Sql.related(table, "partition").sql(), Sql.literal(table.schema()), Sql.related(table, "slot").sql()))) {
+    private static List<String> waiting(Connection connection, TableId table, VerifyOptions options)
+            throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(WAITING.formatted(
+                Sql.related(table, "partition").sql(),
+                Sql.literal(table.schema()),
+                Sql.related(table, "slot").sql()))) {
             query.setObject(
                     1,
                     options.since()

@@ -1,6 +1,5 @@
 package io.outboxcdc.cli.verify;
 
-import java.util.stream.Stream;
 import io.outboxcdc.cli.topics.EventTopics;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -13,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 
 /**
  * Whether the topics still have what was sent of a row. By default an event is in the topic whose name ends with its aggregate type, or
@@ -77,7 +77,10 @@ final class TopicRetention {
                 .map(Map.Entry::getValue)
                 .toList();
         Collection<Retention> possible = own.isEmpty() ? ofTopics.values() : own;
-        return Stream.concat(possible.stream(), topics.deadLetters().stream().map(topic -> ofTopics.getOrDefault(topic, Retention.OF_ALL))).reduce(Retention.OF_ALL, Retention::worse);
+        return Stream.concat(
+                        possible.stream(),
+                        topics.deadLetters().stream().map(topic -> ofTopics.getOrDefault(topic, Retention.OF_ALL)))
+                .reduce(Retention.OF_ALL, Retention::worse);
     }
 
     private static Map<String, Config> configs(Topics topics) throws InterruptedException {

@@ -1,6 +1,5 @@
 package io.outboxcdc.cli.verify;
 
-import java.util.function.BiConsumer;
 import io.outboxcdc.cli.topics.EventTopics;
 import io.outboxcdc.cli.topics.TopicReading;
 import io.outboxcdc.client.ledger.Position;
@@ -28,6 +27,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -41,8 +41,6 @@ final class Topics implements AutoCloseable {
     /** With many partitions the default of 50 MiB for each broker would be most of the heap. */
     private static final int FETCH_BYTES = 8 << 20;
 
-    
-
     /** Keys and payloads are left where they are. */
     private static final Deserializer<byte[]> NOT_LOOKED_AT = (topic, data) -> new byte[0];
 
@@ -53,7 +51,6 @@ final class Topics implements AutoCloseable {
     private final List<TopicPartition> lanes = new ArrayList<>();
     private final Map<TopicPartition, Integer> numbers = new HashMap<>();
     private long records;
-    
 
     private Topics(
             KafkaConsumer<byte[], byte[]> consumer, Properties client, EventTopics topics, boolean readUncommitted) {
@@ -202,7 +199,9 @@ final class Topics implements AutoCloseable {
     }
 
     /** Also reads these topics from now on. */
-void include(EventTopics more) { topics = more; }
+    void include(EventTopics more) {
+        topics = more;
+    }
 
     @Override
     public void close() {
@@ -245,8 +244,6 @@ void include(EventTopics more) { topics = more; }
             return lanes.size() - 1;
         });
     }
-
-    
 
     private CannotVerifyException unreachable(KafkaException e) {
         return unreachable(e, client);

@@ -21,13 +21,13 @@ record Unread(List<String> takenOff, Set<TopicPartition> behindTransactions) {
     List<String> notes() {
         List<String> notes = new ArrayList<>();
         if (!takenOff.isEmpty()) {
-            notes.add(
-                    "Not compared: %s, which maintenance detached before a slot confirmed all its events."
-                            .formatted(String.join(", ", takenOff)));
+            notes.add("Not compared: %s, which maintenance detached before a slot confirmed all its events."
+                    .formatted(String.join(", ", takenOff)));
         }
         if (!behindTransactions.isEmpty()) {
-            notes.add(
-                    "A producer's transaction is open in %s and hides later records. Retry when it has ended;".formatted(behindTransactions) + " kafka-transactions.sh find-hanging finds one that hangs.");
+            notes.add("A producer's transaction is open in %s and hides later records. Retry when it has ended;"
+                            .formatted(behindTransactions)
+                    + " kafka-transactions.sh find-hanging finds one that hangs.");
         }
         return notes;
     }

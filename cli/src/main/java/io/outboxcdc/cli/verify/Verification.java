@@ -1,7 +1,6 @@
 package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.cli.tables.MappedTable;
-import java.sql.SQLException;
 import io.outboxcdc.cli.verify.OutboxDatabase.RowsRead;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Settlement;
@@ -9,6 +8,7 @@ import io.outboxcdc.client.ledger.Tally;
 import org.apache.kafka.common.TopicPartition;
 
 import java.io.UncheckedIOException;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -55,53 +55,86 @@ public final class Verification {
     private record Pass(VerifyResult result, boolean mayBeMistaken) {}
 
     private Pass pass() throws InterruptedException {
-sink.restart();
-try (OutboxDatabase database = new OutboxDatabase(options, progress);
-Topics topics = Topics.connect(options.client(), database.topics(), options.readUncommitted());
-Comparison comparison = new Comparison(options, sink)) {
-Map<TopicPartition, Long> endsBefore = topics.ends();
-Map<TopicPartition, Long> beginningsBefore = topics.beginnings();
-TopicRetention retention = TopicRetention.read(topics, options, Instant.now());
-RowsRead rows = database.readInto(comparison, retention);
-// The snapshot may contain the first row of a new aggregate type.
-topics.include(database.topics());
-SlotState slots = SlotState.await(database.connection(), options.slots(), rows, options.grace(), progress);
-Set<TopicPartition> unreadable = topics.awaitTransactions(options.grace(), progress);
-Unread unread = new Unread(TakenOffPartitions.read(database.connection(), rows.tables(), options), unreadable);
-readRecords(topics, comparison, endsBefore, rows, slots);
-VerifyResult result = evaluate(topics, comparison, rows, slots, retention, unread);
-return new Pass(result, missesOrIsLate(result.tally()) && (options.readSince().isPresent() || !topics.beginnings().entrySet().containsAll(beginningsBefore.entrySet())));
-} catch (SQLException e) {
-throw new CannotVerifyException("Cannot read the outbox: " + e.getMessage(), e);
-} catch (UncheckedIOException e) {
-throw new CannotVerifyException(e.getMessage() + " Choose another directory with --temp-folder.", e);
-}
-}
+        sink.restart();
+        try (OutboxDatabase database = new OutboxDatabase(options, progress);
+                Topics topics = Topics.connect(options.client(), database.topics(), options.readUncommitted());
+                Comparison comparison = new Comparison(options, sink)) {
+            Map<TopicPartition, Long> endsBefore = topics.ends();
+            Map<TopicPartition, Long> beginningsBefore = topics.beginnings();
+            TopicRetention retention = TopicRetention.read(topics, options, Instant.now());
+            RowsRead rows = database.readInto(comparison, retention);
+            // The snapshot may contain the first row of a new aggregate type.
+            topics.include(database.topics());
+            SlotState slots = SlotState.await(database.connection(), options.slots(), rows, options.grace(), progress);
+            Set<TopicPartition> unreadable = topics.awaitTransactions(options.grace(), progress);
+            Unread unread =
+                    new Unread(TakenOffPartitions.read(database.connection(), rows.tables(), options), unreadable);
+            readRecords(topics, comparison, endsBefore, rows, slots);
+            VerifyResult result = evaluate(topics, comparison, rows, slots, retention, unread);
+            return new Pass(
+                    result,
+                    missesOrIsLate(result.tally())
+                            && (options.readSince().isPresent()
+                                    || !topics.beginnings().entrySet().containsAll(beginningsBefore.entrySet())));
+        } catch (SQLException e) {
+            throw new CannotVerifyException("Cannot read the outbox: " + e.getMessage(), e);
+        } catch (UncheckedIOException e) {
+            throw new CannotVerifyException(e.getMessage() + " Choose another directory with --temp-folder.", e);
+        }
+    }
 
-private void readRecords(Topics topics, Comparison comparison, Map<TopicPartition, Long> endsBefore, RowsRead rows, SlotState slots) {
-Map<TopicPartition, Long> ends = topics.ends();
-boolean mayBeFirstEvent = options.eventId().isPresent() && slots == SlotState.BEHIND;
-if (ends.isEmpty() && rows.rows() > 0 && !mayBeFirstEvent) {
-throw new CannotVerifyException("No topic matches " + options.topics() + ". Check --topics and --dead-letter-topic, and that the Kafka user has the DESCRIBE and READ ACLs on them.");
-}
-boolean uuids = rows.tables().stream().allMatch(MappedTable::hasUuids);
-List<TopicPartition> lanes = topics.lanes();
-topics.read(options.readSince().map(since -> topics.from(since, ends)).orElseGet(topics::beginnings), ends,
-(record, at) -> comparison.addRecord(record, at, at.offset() >= endsBefore.getOrDefault(lanes.get(at.lane()), 0L), uuids), progress);
-}
+    private void readRecords(
+            Topics topics,
+            Comparison comparison,
+            Map<TopicPartition, Long> endsBefore,
+            RowsRead rows,
+            SlotState slots) {
+        Map<TopicPartition, Long> ends = topics.ends();
+        boolean mayBeFirstEvent = options.eventId().isPresent() && slots == SlotState.BEHIND;
+        if (ends.isEmpty() && rows.rows() > 0 && !mayBeFirstEvent) {
+            throw new CannotVerifyException(
+                    "No topic matches " + options.topics()
+                            + ". Check --topics and --dead-letter-topic, and that the Kafka user has the DESCRIBE and READ ACLs on them.");
+        }
+        boolean uuids = rows.tables().stream().allMatch(MappedTable::hasUuids);
+        List<TopicPartition> lanes = topics.lanes();
+        topics.read(
+                options.readSince().map(since -> topics.from(since, ends)).orElseGet(topics::beginnings),
+                ends,
+                (record, at) -> comparison.addRecord(
+                        record, at, at.offset() >= endsBefore.getOrDefault(lanes.get(at.lane()), 0L), uuids),
+                progress);
+    }
 
-private VerifyResult evaluate(Topics topics, Comparison comparison, RowsRead rows, SlotState slots, TopicRetention retention, Unread unread) {
-progress.say("comparing");
-Settlement settlement = new Settlement(unread.behindTransactions().isEmpty() ? settledUntilMicros(slots, rows) : Long.MIN_VALUE, options.wholeTable());
-Tally tally = comparison.evaluate(settlement, topics.lanes());
-List<String> notes = new Notes(options, rows, tally).all(slots, retention.doubted(), comparison);
-notes.addAll(unread.notes());
-// An event of one table looks like the redrive of another table's dead letter with the same id.
-boolean ambiguous = rows.idsMayClash() && tally.sentAgain() > 0;
-return new VerifyResult(rows.tableNames(), tally, topics.records(), comparison.withoutId(), topics.names(), slots, rows.order(), unread.isNothing() && rows.absentTypes().isEmpty() && !ordersNothing(tally) && !ambiguous, notes);
-}
+    private VerifyResult evaluate(
+            Topics topics,
+            Comparison comparison,
+            RowsRead rows,
+            SlotState slots,
+            TopicRetention retention,
+            Unread unread) {
+        progress.say("comparing");
+        Settlement settlement = new Settlement(
+                unread.behindTransactions().isEmpty() ? settledUntilMicros(slots, rows) : Long.MIN_VALUE,
+                options.wholeTable());
+        Tally tally = comparison.evaluate(settlement, topics.lanes());
+        List<String> notes = new Notes(options, rows, tally).all(slots, retention.doubted(), comparison);
+        notes.addAll(unread.notes());
+        // An event of one table looks like the redrive of another table's dead letter with the same id.
+        boolean ambiguous = rows.idsMayClash() && tally.sentAgain() > 0;
+        return new VerifyResult(
+                rows.tableNames(),
+                tally,
+                topics.records(),
+                comparison.withoutId(),
+                topics.names(),
+                slots,
+                rows.order(),
+                unread.isNothing() && rows.absentTypes().isEmpty() && !ordersNothing(tally) && !ambiguous,
+                notes);
+    }
 
-private static boolean missesOrIsLate(Tally tally) {
+    private static boolean missesOrIsLate(Tally tally) {
         return tally.count(Kind.LOST) + tally.count(Kind.NOT_RETAINED) + tally.count(Kind.OUT_OF_ORDER) > 0;
     }
 
@@ -123,6 +156,4 @@ private static boolean missesOrIsLate(Tally tally) {
             case MISSING -> rows.readAt().minus(options.grace()).toEpochMilli() * 1_000;
         };
     }
-
-    
 }

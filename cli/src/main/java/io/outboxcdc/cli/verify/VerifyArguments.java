@@ -1,13 +1,13 @@
 package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.cli.arguments.DatabaseArgument;
-import picocli.CommandLine.Mixin;
-import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.cli.arguments.PipelineArguments;
-import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.arguments.TimeText;
+import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.cli.tables.OutboxTables;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -31,41 +31,78 @@ final class VerifyArguments {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    @Mixin private DatabaseArgument database = new DatabaseArgument();
+    @Mixin
+    private DatabaseArgument database = new DatabaseArgument();
 
-@Mixin private PipelineArguments pipeline = new PipelineArguments();
+    @Mixin
+    private PipelineArguments pipeline = new PipelineArguments();
 
-@Mixin private TopicArguments topics = new TopicArguments();
+    @Mixin
+    private TopicArguments topics = new TopicArguments();
 
-@Option(names = "--table", paramLabel = "TABLE", description = "Outbox table; repeatable (default: all tables of the connector, or public.outbox).")
-private List<String> tables = new ArrayList<>();
+    @Option(
+            names = "--table",
+            paramLabel = "TABLE",
+            description = "Outbox table; repeatable (default: all tables of the connector, or public.outbox).")
+    private List<String> tables = new ArrayList<>();
 
-@Option(names = "--slot", paramLabel = "SLOT", description = "Replication slot; repeatable (default: the connector's, or outbox).")
-private List<String> slots = new ArrayList<>();
+    @Option(
+            names = "--slot",
+            paramLabel = "SLOT",
+            description = "Replication slot; repeatable (default: the connector's, or outbox).")
+    private List<String> slots = new ArrayList<>();
 
-@Option(names = "--since", paramLabel = "TIME", description = "Only rows created or committed since this time: 2026-11-30T12:00:00Z, or 24h for a day ago.")
-private @Nullable String since;
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Only rows created or committed since this time: 2026-11-30T12:00:00Z, or 24h for a day ago.")
+    private @Nullable String since;
 
-@Option(names = "--until", paramLabel = "TIME", description = "Only rows created before this time.")
-private @Nullable String until;
+    @Option(names = "--until", paramLabel = "TIME", description = "Only rows created before this time.")
+    private @Nullable String until;
 
-@Option(names = "--look-back", paramLabel = "DURATION", description = "Start reading the topics this long before --since (default: from the beginning). Faster, but misses duplicates" + " and order errors that involve older records.")
-private @Nullable String lookBack;
+    @Option(
+            names = "--look-back",
+            paramLabel = "DURATION",
+            description =
+                    "Start reading the topics this long before --since (default: from the beginning). Faster, but misses duplicates"
+                            + " and order errors that involve older records.")
+    private @Nullable String lookBack;
 
-@Option(names = "--aggregate-type", paramLabel = "TYPE", description = "Only rows of this aggregate type; repeatable.")
-private List<String> aggregateTypes = new ArrayList<>();
+    @Option(
+            names = "--aggregate-type",
+            paramLabel = "TYPE",
+            description = "Only rows of this aggregate type; repeatable.")
+    private List<String> aggregateTypes = new ArrayList<>();
 
-@Option(names = "--order-by", paramLabel = "SOURCE", description = {"Expected order within an aggregate: a counter column, a counter in a JSON column such as payload:/version, commit-time, or none.", "Default: commit-time if the server has track_commit_timestamp=on, otherwise none."})
-private @Nullable String orderBy;
+    @Option(
+            names = "--order-by",
+            paramLabel = "SOURCE",
+            description = {
+                "Expected order within an aggregate: a counter column, a counter in a JSON column such as payload:/version, commit-time, or none.",
+                "Default: commit-time if the server has track_commit_timestamp=on, otherwise none."
+            })
+    private @Nullable String orderBy;
 
-@Option(names = "--read-uncommitted", description = "Read with isolation.level=read_uncommitted (default: read_committed).")
-private boolean readUncommitted;
+    @Option(
+            names = "--read-uncommitted",
+            description = "Read with isolation.level=read_uncommitted (default: read_committed).")
+    private boolean readUncommitted;
 
-@Option(names = "--grace", paramLabel = "DURATION", defaultValue = "30s", description = "How long to wait for the slot to confirm the rows (default: ${DEFAULT-VALUE}, at most 1d)." + " A missing row counts as lost only after that confirmation.")
-private String grace = "";
+    @Option(
+            names = "--grace",
+            paramLabel = "DURATION",
+            defaultValue = "30s",
+            description = "How long to wait for the slot to confirm the rows (default: ${DEFAULT-VALUE}, at most 1d)."
+                    + " A missing row counts as lost only after that confirmation.")
+    private String grace = "";
 
-@Option(names = "--temp-folder", paramLabel = "DIR", description = "Directory for sort files, about 200 bytes per event (default: the system's temporary directory).")
-private @Nullable Path tempFolder;
+    @Option(
+            names = "--temp-folder",
+            paramLabel = "DIR",
+            description =
+                    "Directory for sort files, about 200 bytes per event (default: the system's temporary directory).")
+    private @Nullable Path tempFolder;
 
     /**
      * What these options ask for.
@@ -84,13 +121,18 @@ private @Nullable Path tempFolder;
             throw usage("--since is " + from.get() + " and --until is " + to.get() + "; --since must be earlier.");
         }
         OutboxTables outbox = new OutboxTables(pipeline.read(), tables);
-return new VerifyOptions(database.address().jdbcUrl(), outbox, Optional.empty(), slots.isEmpty() ? List.of(outbox.slot()) : slots,
+        return new VerifyOptions(
+                database.address().jdbcUrl(),
+                outbox,
+                Optional.empty(),
+                slots.isEmpty() ? List.of(outbox.slot()) : slots,
                 from,
                 to,
                 readSince(from),
                 aggregateTypes,
                 Optional.ofNullable(orderBy).map(text -> value("--order-by", text, OrderSource::parse)),
-                client, topics.topics(outbox.connector()),
+                client,
+                topics.topics(outbox.connector()),
                 readUncommitted,
                 grace(),
                 folder());

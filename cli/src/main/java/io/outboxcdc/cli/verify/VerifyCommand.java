@@ -23,15 +23,19 @@ import java.util.concurrent.Callable;
 /** Compares the rows of a running pipeline's outbox with the records in Kafka. */
 @Command(
         name = "verify",
-        description = {"Compares outbox rows with Kafka records, and reports lost, duplicated, out-of-order, dead-lettered and pending events.",
-"Read-only. Needs SELECT on the compared columns, and DESCRIBE and READ on the topics. Works on a standby, but" + " needs a synchronized slot there to tell lost events from pending ones."},
+        description = {
+            "Compares outbox rows with Kafka records, and reports lost, duplicated, out-of-order, dead-lettered and pending events.",
+            "Read-only. Needs SELECT on the compared columns, and DESCRIBE and READ on the topics. Works on a standby, but"
+                    + " needs a synchronized slot there to tell lost events from pending ones."
+        },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:clean",
             "1:could not check",
             "2:invalid arguments",
             "3:not clean: at least one event is lost, duplicated, out of order or dead-lettered",
-            "4:undecided: no fault found, but rows are pending, older than topic retention or in a detached partition; a Kafka" + " transaction is open; no row matches; or --order-by orders no events"
+            "4:undecided: no fault found, but rows are pending, older than topic retention or in a detached partition; a Kafka"
+                    + " transaction is open; no row matches; or --order-by orders no events"
         })
 public final class VerifyCommand implements Callable<Integer> {
 
@@ -40,16 +44,13 @@ public final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
 
-    
-
     @Mixin
     private VerifyArguments arguments = new VerifyArguments();
 
     @Option(
             names = "--json",
             paramLabel = "FILE",
-            description =
-                    "Write the result with all findings as JSON; use - for standard output.")
+            description = "Write the result with all findings as JSON; use - for standard output.")
     private @Nullable String json;
 
     @Option(

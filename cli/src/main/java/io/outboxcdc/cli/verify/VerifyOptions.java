@@ -30,7 +30,8 @@ import java.util.Properties;
  */
 public record VerifyOptions(
         String jdbcUrl,
-        OutboxTables tables, Optional<String> eventId,
+        OutboxTables tables,
+        Optional<String> eventId,
         List<String> slots,
         Optional<Instant> since,
         Optional<Instant> until,
@@ -50,15 +51,37 @@ public record VerifyOptions(
     }
 
     /** All rows of a pipeline, or only those with one id, whose order is then irrelevant. */
-public static VerifyOptions of(String jdbcUrl, OutboxTables tables, Optional<String> eventId, String slot, Properties client, EventTopics topics, Duration grace) {
-return new VerifyOptions(jdbcUrl, tables, eventId, List.of(slot), Optional.empty(), Optional.empty(), Optional.empty(), List.of(), eventId.map(id -> new OrderSource.None()), client, topics, false, grace, Path.of(System.getProperty("java.io.tmpdir")));
-}
+    public static VerifyOptions of(
+            String jdbcUrl,
+            OutboxTables tables,
+            Optional<String> eventId,
+            String slot,
+            Properties client,
+            EventTopics topics,
+            Duration grace) {
+        return new VerifyOptions(
+                jdbcUrl,
+                tables,
+                eventId,
+                List.of(slot),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                eventId.map(id -> new OrderSource.None()),
+                client,
+                topics,
+                false,
+                grace,
+                Path.of(System.getProperty("java.io.tmpdir")));
+    }
 
-/** The same, without a bound on what is read. */
+    /** The same, without a bound on what is read. */
     VerifyOptions readingAll() {
         return new VerifyOptions(
                 jdbcUrl,
-                tables, eventId,
+                tables,
+                eventId,
                 slots,
                 since,
                 until,

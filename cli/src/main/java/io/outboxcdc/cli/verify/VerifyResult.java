@@ -16,7 +16,8 @@ import java.util.Set;
  *     ends, and an order that was asked for could be judged
  * @param notes what a person should know beside the numbers
  */
-public record VerifyResult(List<String> tables,
+public record VerifyResult(
+        List<String> tables,
         Tally tally,
         long records,
         long recordsWithoutId,

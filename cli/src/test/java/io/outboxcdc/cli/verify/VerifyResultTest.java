@@ -57,8 +57,16 @@ class VerifyResultTest {
     void nobodyIsToldToWaitForASlotThatIsGone() {
         Tally waiting = new Tally(1, Map.of(Kind.ON_THE_WAY, 1L), 0, 0, 0, 0, 0);
 
-        assertThat(report(new VerifyResult(List.of("public.outbox"),
-                        waiting, 0, 0, Set.of(), SlotState.MISSING, new OrderSource.None(), true, List.of())))
+        assertThat(report(new VerifyResult(
+                        List.of("public.outbox"),
+                        waiting,
+                        0,
+                        0,
+                        Set.of(),
+                        SlotState.MISSING,
+                        new OrderSource.None(),
+                        true,
+                        List.of())))
                 .contains("need a replay")
                 .doesNotContain("may still be on the way");
     }
@@ -74,7 +82,8 @@ class VerifyResultTest {
     }
 
     private static VerifyResult result(long rows, boolean complete, Map<Kind, Long> found) {
-        return new VerifyResult(List.of("public.outbox"),
+        return new VerifyResult(
+                List.of("public.outbox"),
                 new Tally(rows, found, 0, 0, 0, 0, 0),
                 1,
                 0,

@@ -1,11 +1,11 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.cli.slot.Deed;
 import io.outboxcdc.cli.slot.Loss;
 import io.outboxcdc.cli.slot.Redelivery;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.SlotDatabase;
+import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.it.DocumentedSql;
 
 import java.nio.file.Files;
@@ -50,8 +50,11 @@ final class Recovery {
 
     static long recover(Connection connection, Connection other, Situation found, Instant since) throws SQLException {
         new SlotDatabase(connection, "outbox").perform(new Deed.Recreate(Optional.of(since)), found, Loss.NONE);
-        Redelivery redelivery =
-                new Redelivery(connection, "outbox", found.server().oldestOpen(), OutboxTables.of(Optional.empty()).selected(connection));
+        Redelivery redelivery = new Redelivery(
+                connection,
+                "outbox",
+                found.server().oldestOpen(),
+                OutboxTables.of(Optional.empty()).selected(connection));
         long expected = redelivery.rehearse(since).events();
         long sent = redelivery.perform(since, "outbox", other);
         assertThat(sent).isGreaterThanOrEqualTo(expected);

@@ -40,10 +40,12 @@ final class Judge {
      * @param asked how many rows that were asked for have its id: more than one where the table's primary key is wider
      * @param neighbours how many other rows have it
      */
-    void committed(CommittedEvent event, long asked, long neighbours, Sightings seen) { committed(event, asked, neighbours, seen, 0); }
+    void committed(CommittedEvent event, long asked, long neighbours, Sightings seen) {
+        committed(event, asked, neighbours, seen, 0);
+    }
 
-/** The same for an event that was also replayed. A replay rewrites the row, so its commit order is unknown. */
-void committed(CommittedEvent event, long asked, long neighbours, Sightings seen, long replays) {
+    /** The same for an event that was also replayed. A replay rewrites the row, so its commit order is unknown. */
+    void committed(CommittedEvent event, long asked, long neighbours, Sightings seen, long replays) {
         long rows = asked + neighbours;
         committed += asked;
         if (asked > 0) {

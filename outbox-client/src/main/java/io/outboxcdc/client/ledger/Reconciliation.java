@@ -27,7 +27,7 @@ public final class Reconciliation implements AutoCloseable {
     private final int eventsInMemory;
     private final SpillingSort<CommittedEvent> rows;
     private final SpillingSort<Sighting> sightings;
-private final SpillingSort<Sighting> replays;
+    private final SpillingSort<Sighting> replays;
 
     /**
      * Nothing noted yet.
@@ -42,7 +42,7 @@ private final SpillingSort<Sighting> replays;
         this.eventsInMemory = eventsInMemory;
         rows = new SpillingSort<>(RecordForms.COMMITTED, CommittedEvent.ORDER, folder, eventsInMemory);
         sightings = new SpillingSort<>(RecordForms.SIGHTING, Sighting.ORDER, folder, eventsInMemory);
-replays = new SpillingSort<>(RecordForms.SIGHTING, Sighting.ORDER, folder, eventsInMemory);
+        replays = new SpillingSort<>(RecordForms.SIGHTING, Sighting.ORDER, folder, eventsInMemory);
     }
 
     /**
@@ -73,8 +73,10 @@ replays = new SpillingSort<>(RecordForms.SIGHTING, Sighting.ORDER, folder, event
         sightings.add(sighting);
     }
 
-/** Notes a deliberate replay. It counts as a delivery but never as a duplicate, and its event's order is not evaluated. */
-public void replayed(Sighting sighting) { replays.add(sighting); }
+    /** Notes a deliberate replay. It counts as a delivery but never as a duplicate, and its event's order is not evaluated. */
+    public void replayed(Sighting sighting) {
+        replays.add(sighting);
+    }
 
     /**
      * Judges all that was noted until now; may be called again, after more was noted.
@@ -94,7 +96,8 @@ public void replayed(Sighting sighting) { replays.add(sighting); }
     @Override
     public void close() {
         rows.close();
-        sightings.close(); replays.close();
+        sightings.close();
+        replays.close();
     }
 
     /** A merge join on the id. */
@@ -102,15 +105,17 @@ public void replayed(Sighting sighting) { replays.add(sighting); }
         private final Iterator<CommittedEvent> rows;
         private final Iterator<Sighting> sightings;
         private final Iterator<Sighting> replays;
-private @Nullable Sighting replay;
-private @Nullable CommittedEvent row;
+        private @Nullable Sighting replay;
+        private @Nullable CommittedEvent row;
         private @Nullable Sighting sighting;
 
-        SideBySide(Iterator<CommittedEvent> rows, Iterator<Sighting> sightings, Iterator<Sighting> replays) { this.replays = replays;
+        SideBySide(Iterator<CommittedEvent> rows, Iterator<Sighting> sightings, Iterator<Sighting> replays) {
+            this.replays = replays;
             this.rows = rows;
             this.sightings = sightings;
             nextRow();
-            nextSighting(); nextReplay();
+            nextSighting();
+            nextReplay();
         }
 
         void judge(Judge judge) {
@@ -118,7 +123,12 @@ private @Nullable CommittedEvent row;
                 CommittedEvent event = row;
                 Sighting next = sighting;
                 if (event != null && (next == null || event.id().compareTo(next.id()) <= 0)) {
-                    judge.committed(event, rowsOf(event.id(), true), rowsOf(event.id(), false), sightingsOf(event.id()), replaysOf(event.id()));
+                    judge.committed(
+                            event,
+                            rowsOf(event.id(), true),
+                            rowsOf(event.id(), false),
+                            sightingsOf(event.id()),
+                            replaysOf(event.id()));
                 } else if (next != null) {
                     judge.withoutRow(next.id(), sightingsOf(next.id()));
                 }
@@ -147,17 +157,19 @@ private @Nullable CommittedEvent row;
         }
 
         private long replaysOf(UUID id) {
-long count = 0;
-while (replay != null && replay.id().compareTo(id) <= 0) {
-count += replay.id().equals(id) ? 1 : 0;
-nextReplay();
-}
-return count;
-}
+            long count = 0;
+            while (replay != null && replay.id().compareTo(id) <= 0) {
+                count += replay.id().equals(id) ? 1 : 0;
+                nextReplay();
+            }
+            return count;
+        }
 
-private void nextReplay() { replay = replays.hasNext() ? replays.next() : null; }
+        private void nextReplay() {
+            replay = replays.hasNext() ? replays.next() : null;
+        }
 
-private void nextRow() {
+        private void nextRow() {
             row = rows.hasNext() ? rows.next() : null;
         }
 
