@@ -6,6 +6,7 @@ import io.outboxcdc.cli.arguments.TimeText;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.cli.topics.EventTopics;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -120,7 +121,13 @@ final class VerifyArguments {
         if (from.isPresent() && to.isPresent() && !from.get().isBefore(to.get())) {
             throw usage("--since is " + from.get() + " and --until is " + to.get() + "; --since must be earlier.");
         }
+        Optional<Instant> readSince = readSince(from);
+        Optional<OrderSource> order =
+                Optional.ofNullable(orderBy).map(text -> value("--order-by", text, OrderSource::parse));
+        Duration wait = grace();
+        // Connect is contacted only after the arguments above are known to be valid.
         OutboxTables outbox = new OutboxTables(pipeline.read(), tables);
+        EventTopics eventTopics = topics.topics(outbox.connector());
         return new VerifyOptions(
                 database.address().jdbcUrl(),
                 outbox,
@@ -128,13 +135,13 @@ final class VerifyArguments {
                 slots.isEmpty() ? List.of(outbox.slot()) : slots,
                 from,
                 to,
-                readSince(from),
+                readSince,
                 aggregateTypes,
-                Optional.ofNullable(orderBy).map(text -> value("--order-by", text, OrderSource::parse)),
+                order,
                 client,
-                topics.topics(outbox.connector()),
+                eventTopics,
                 readUncommitted,
-                grace(),
+                wait,
                 folder());
     }
 
