@@ -125,6 +125,7 @@ final class VerifyArguments {
         Optional<OrderSource> order =
                 Optional.ofNullable(orderBy).map(text -> value("--order-by", text, OrderSource::parse));
         Duration wait = grace();
+        Path folder = folder();
         // Connect is contacted only after the arguments above are known to be valid.
         OutboxTables outbox = new OutboxTables(pipeline.read(), tables);
         EventTopics eventTopics = topics.topics(outbox.connector());
@@ -142,7 +143,7 @@ final class VerifyArguments {
                 eventTopics,
                 readUncommitted,
                 wait,
-                folder());
+                folder);
     }
 
     private Optional<Instant> readSince(Optional<Instant> from) {
