@@ -119,6 +119,12 @@
         </includes>
         <targetPath>META-INF</targetPath>
       </resource>
+      <resource>
+        <directory>target/kafka-metrics-api</directory>
+        <includes>
+          <include>**/*.class</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>
@@ -129,6 +135,26 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- Workers before 4.1 lack these and could not load the router. Later ones use their own: Kafka's classes load parent first. -->
+            <id>kafka-metrics-api</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.basedir}/target/kafka-metrics-api</outputDirectory>
+              <markersDirectory>${project.basedir}/target/kafka-metrics-api</markersDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-clients</artifactId>
+                  <version>${kafka.version}</version>
+                  <includes>org/apache/kafka/common/metrics/Monitorable.class,org/apache/kafka/common/metrics/PluginMetrics.class</includes>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
           <execution>
             <id>debezium-connector</id>
             <phase>prepare-package</phase>
@@ -280,7 +306,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Minutes of work, so not in the usual build; docs/reference/mutation-testing.md has what came of it. -->
+      <!-- Minutes of work, so not in the usual build; docs/reference/measurements.md#mutation-testing has what came of it. -->
       <id>mutation</id>
       <build>
         <plugins>

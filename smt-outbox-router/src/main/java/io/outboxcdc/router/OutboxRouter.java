@@ -11,6 +11,7 @@ import io.outboxcdc.router.internal.decode.ChangeReader;
 import io.outboxcdc.router.internal.decode.DropRule;
 import io.outboxcdc.router.internal.decode.OutboxEvent;
 import io.outboxcdc.router.internal.header.EventHeader;
+import io.outboxcdc.router.internal.metrics.FallbackMetrics;
 import io.outboxcdc.router.internal.metrics.LocalCounts;
 import io.outboxcdc.router.internal.metrics.RouterMetric;
 import io.outboxcdc.router.internal.route.DeadLetterRecord;
@@ -81,6 +82,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
     public void configure(Map<String, ?> options) {
         Settings settings = SettingsReader.read(options);
         plan = new Plan(settings, new ChangeReader(settings), new EventRules(settings, clock));
+        FallbackMetrics.register(counts);
     }
 
     /** Shows what the router counts; Connect calls it after {@link #configure(Map)}, or never. */
@@ -210,9 +212,10 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         return headers;
     }
 
-    /** Nothing is held open. */
     @Override
-    public void close() {}
+    public void close() {
+        FallbackMetrics.unregister(counts);
+    }
 
     @Override
     public String version() {

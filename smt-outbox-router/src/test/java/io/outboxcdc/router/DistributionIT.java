@@ -25,12 +25,15 @@ class DistributionIT {
     private static final String FOLDER = "debezium-connector-postgres/";
 
     @Test
-    void theJarHoldsOurClassesOnly() throws IOException {
+    void theJarHoldsOurClassesAndTheTwoInterfacesThatOlderWorkersLack() throws IOException {
         Map<String, byte[]> jar = read(zip(file("smt-outbox-router-*.jar")));
 
         assertThat(jar.keySet().stream().filter(name -> name.endsWith(".class")))
-                .isNotEmpty()
-                .allMatch(name -> name.startsWith("io/outboxcdc/router/"));
+                .contains("io/outboxcdc/router/OutboxRouter.class")
+                .filteredOn(name -> !name.startsWith("io/outboxcdc/router/"))
+                .containsExactlyInAnyOrder(
+                        "org/apache/kafka/common/metrics/Monitorable.class",
+                        "org/apache/kafka/common/metrics/PluginMetrics.class");
         assertThat(text(jar, "META-INF/services/org.apache.kafka.connect.transforms.Transformation"))
                 .isEqualTo("io.outboxcdc.router.OutboxRouter");
         assertThat(text(jar, "META-INF/services/org.apache.kafka.connect.storage.Converter"))

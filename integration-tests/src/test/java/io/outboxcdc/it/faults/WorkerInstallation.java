@@ -16,12 +16,12 @@ import java.util.stream.Stream;
  * A root folder for a stack whose workers can be given other software. It holds nothing but references to jars, which a worker
  * resolves when it starts: one that runs keeps what it has, as on a machine of its own.
  */
-record WorkerInstallation(Path home) {
+public record WorkerInstallation(Path home) {
 
     private static final String RUNTIME = "dev/local-stack/target/runtime";
 
     /** With the software of the project's own stack. */
-    static WorkerInstallation in(Path home) throws IOException {
+    public static WorkerInstallation in(Path home) throws IOException {
         Files.createDirectories(home.resolve("dev"));
         for (String shared : List.of("connector-configs", "dev/local-broker", "sql")) {
             Files.createSymbolicLink(home.resolve(shared), TestHome.path().resolve(shared));
@@ -37,11 +37,11 @@ record WorkerInstallation(Path home) {
         install(software, software.earlier);
     }
 
-    void installCurrent(Software software) throws IOException {
+    public void installCurrent(Software software) throws IOException {
         install(software, software.current);
     }
 
-    private void install(Software software, String folder) throws IOException {
+    public void install(Software software, String folder) throws IOException {
         List<Path> jars = filesIn(TestHome.path().resolve(folder)).stream()
                 .filter(file -> file.toString().endsWith(".jar"))
                 .toList();
@@ -86,7 +86,7 @@ record WorkerInstallation(Path home) {
     }
 
     /** What a worker is made of, and where the build has put two versions of it. */
-    enum Software {
+    public enum Software {
         DEBEZIUM(
                 "Debezium",
                 "io.debezium.connector.postgresql.PostgresConnector",
