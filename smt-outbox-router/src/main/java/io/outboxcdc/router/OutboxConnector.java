@@ -38,6 +38,7 @@ public final class OutboxConnector extends PostgresConnector {
                 .map(settings -> {
                     Map<String, String> forDebezium = new HashMap<>(settings);
                     forDebezium.put("connector.class", PostgresConnector.class.getName());
+                    DroppedTypeConverter.addTo(forDebezium);
                     return forDebezium;
                 })
                 .toList();

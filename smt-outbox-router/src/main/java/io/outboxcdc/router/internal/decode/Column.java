@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /** A column of the outbox table, found once per table schema. */
 public final class Column {
 
+    /** The schema name of a column whose PostgreSQL type no longer exists. */
+    public static final String DROPPED_TYPE = "io.outboxcdc.DroppedType";
+
     private final Field field;
     private final boolean hasDefault;
 
@@ -18,6 +21,10 @@ public final class Column {
 
     public String name() {
         return field.name();
+    }
+
+    boolean hasDroppedType() {
+        return DROPPED_TYPE.equals(schema().name());
     }
 
     public Schema schema() {

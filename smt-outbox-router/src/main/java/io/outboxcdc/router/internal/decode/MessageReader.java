@@ -106,7 +106,8 @@ public final class MessageReader {
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
         Object value = text.isPresent() ? text.get() : ByteBuffer.wrap(content);
         return new OutboxEvent(table, new Struct(schema).put(CONTENT, value), envelope, change);
     }

@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.decode;
 
 import io.outboxcdc.router.internal.route.PayloadEnvelope;
+import org.apache.kafka.connect.data.Struct;
 
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param placedHeaders the columns that become headers as they are
  * @param envelope      what holds the payload, if columns are placed beside it
  * @param partition     the column that names the record's partition
+ * @param untyped       the columns in use whose type was dropped
  */
 public record OutboxTable(
         List<Column> all,
@@ -28,7 +30,23 @@ public record OutboxTable(
         Optional<Column> spanContext,
         List<PlacedColumn> placedHeaders,
         Optional<PayloadEnvelope> envelope,
-        Optional<Column> partition) {
+        Optional<Column> partition,
+        List<Column> untyped) {
+
+    /** A column in use whose value is lost, or would change if it were taken as text. */
+    public Optional<Column> undecodable(Struct row) {
+        return untyped.isEmpty()
+                ? Optional.empty()
+                : untyped.stream()
+                        .filter(column -> column.of(row) == null || !isUsedAsText(column))
+                        .findFirst();
+    }
+
+    private boolean isUsedAsText(Column column) {
+        return column.equals(aggregateType)
+                || column.equals(eventType.orElse(null))
+                || placedHeaders.stream().anyMatch(placed -> placed.column.equals(column));
+    }
 
     public record TimeColumn(Column column, TimeFormat format) {}
 

@@ -26,6 +26,9 @@ final class OutboxTableReader {
     private final Schema rows;
     private final List<String> problems = new ArrayList<>();
 
+    /** One entry for each use: a column may serve several options. */
+    private final List<Column> untyped = new ArrayList<>();
+
     private OutboxTableReader(Schema rows) {
         this.rows = rows;
     }
@@ -38,8 +41,9 @@ final class OutboxTableReader {
             throw new DataException("Table " + tableName + " cannot be read as an outbox: "
                     + String.join("; ", reader.problems) + ". Columns found: "
                     + rows.fields().stream().map(Field::name).collect(Collectors.joining(", "))
-                    + ". Correct the option, or add the column to the table and to the publication's column list; if this"
-                    + " is not the outbox, name the outbox in " + RouterOption.TABLES.key + ".");
+                    + ". Fix the option, or add the column to the table and the publication's column list. If this table"
+                    + " is not an outbox, set " + RouterOption.TABLES.key + ". If the column's type was dropped, use"
+                    + " OutboxConnector or add DroppedTypeConverter to converters.");
         }
         return table.get();
     }
@@ -81,7 +85,8 @@ final class OutboxTableReader {
                 spanContext,
                 placedHeaders,
                 envelope,
-                partition));
+                partition,
+                List.copyOf(untyped)));
     }
 
     private Optional<Column> placed(Placement placement, Settings.Columns names) {
@@ -138,12 +143,14 @@ final class OutboxTableReader {
     }
 
     private Optional<Column> find(String name) {
-        return Optional.ofNullable(rows.field(name)).map(Column::new);
+        Optional<Column> column = Optional.ofNullable(rows.field(name)).map(Column::new);
+        column.filter(Column::hasDroppedType).ifPresent(untyped::add);
+        return column;
     }
 
     private void mustBe(RouterOption option, Column column, Set<Schema.Type> types, String wanted) {
         Schema schema = column.schema();
-        if (!types.contains(schema.type())) {
+        if (!types.contains(schema.type()) && !column.hasDroppedType()) {
             problems.add("column " + column.name() + " (" + option.key + ") comes as " + schema.type()
                     + (schema.name() == null ? "" : " " + schema.name()) + " and must be " + wanted);
         }

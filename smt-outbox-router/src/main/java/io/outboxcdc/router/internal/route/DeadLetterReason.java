@@ -36,6 +36,9 @@ public enum DeadLetterReason {
     PAYLOAD_MISSING(
             "The payload column is NULL, and route.tombstone.on.empty.payload is false.",
             "Write a payload in the INSERT itself (an UPDATE later is not seen), or switch tombstones on."),
+    COLUMN_UNDECODABLE(
+            "A column's enum or domain was dropped before the connector read the row.",
+            "Redrive from the outbox table. Let the connector catch up before you drop a type."),
     NOT_EXPRESSIBLE(
             "The payload is to be expanded, and no Connect schema expresses it exactly: it is no JSON document, or holds what"
                     + " would be lost, invented or rounded.",

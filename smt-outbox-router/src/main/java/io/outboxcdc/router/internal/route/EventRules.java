@@ -48,6 +48,11 @@ public final class EventRules {
 
     public Verdict judge(OutboxEvent event) {
         OutboxTable table = event.table();
+        Optional<Column> undecodable = table.undecodable(event.row());
+        if (undecodable.isPresent()) {
+            return deadLetter(
+                    event, DeadLetterReason.COLUMN_UNDECODABLE, undecodable.get(), "the column's type was dropped");
+        }
         Object id = event.id();
         if (id == null || isBlank(id)) {
             return deadLetter(event, DeadLetterReason.ID_MISSING, table.id(), "the event id is NULL or blank");
