@@ -31,9 +31,11 @@ final class JavaSignatures {
                             .sorted()
                             .toList());
         }
-        Stream.concat(Stream.ofNullable(type.getGenericSuperclass()), Stream.of(type.getGenericInterfaces()))
-                .filter(parent -> !parent.equals(Object.class))
-                .forEach(parent -> facts.add("is a " + parent.getTypeName()));
+        for (Class<?> level = type; level != null && isOurs(level); level = level.getSuperclass()) {
+            Stream.concat(Stream.ofNullable(level.getGenericSuperclass()), Stream.of(level.getGenericInterfaces()))
+                    .filter(parent -> !parent.equals(Object.class))
+                    .forEach(parent -> facts.add("is a " + parent.getTypeName()));
+        }
         visible(type.getDeclaredConstructors())
                 .forEach(constructor -> facts.add(modifiers(constructor) + "new" + parameters(constructor)));
         visible(type.getDeclaredFields())
@@ -50,7 +52,11 @@ final class JavaSignatures {
     private static <T extends Member> Stream<T> visible(T[] members) {
         return Stream.of(members)
                 .filter(member -> isVisible(member.getModifiers()) && !member.isSynthetic())
-                .filter(member -> member.getDeclaringClass().getName().startsWith("io.outboxcdc."));
+                .filter(member -> isOurs(member.getDeclaringClass()));
+    }
+
+    private static boolean isOurs(Class<?> type) {
+        return type.getName().startsWith("io.outboxcdc.");
     }
 
     private static boolean isVisible(int modifiers) {
