@@ -30,7 +30,7 @@ final class DatabaseReview {
     DatabaseReview(PostgresAddress database, Map<String, String> settings) {
         this.database = database;
         this.settings = settings;
-        this.slot = Reader.slot(settings);
+        this.slot = Pipeline.of(settings).slot().orElse("");
     }
 
     /** Empty when the database cannot be read, which adds a finding. */

@@ -133,16 +133,27 @@ public final class DeployCommand implements Callable<Integer> {
             return 0;
         }
         tell(wanted, review.problems(), notLookedAt(wanted));
-        if (review.changes().isEmpty()
-                && review.existing().map(deployment::delivers).orElse(false)) {
-            out.println("No change: connector " + wanted.name() + " has these settings, and delivers.");
-        } else if (dryRun) {
-            out.println("Nothing was done.");
-        } else {
-            List<Finding> found = deployment.apply(review);
-            tell(wanted, found, "");
-            out.println("Connector " + wanted.name() + (found.isEmpty() ? " delivers." : " runs."));
+        boolean unchanged = review.changes().isEmpty()
+                && review.existing().map(deployment::isStreaming).orElse(false);
+        if (unchanged) {
+            out.println("No change: connector " + wanted.name() + " has these settings.");
         }
+        if (dryRun) {
+            out.println("Nothing was done.");
+            return 0;
+        }
+        if (!unchanged) {
+            tell(wanted, deployment.apply(review), "");
+        }
+        List<Finding> unseen = deployment.awaitProgress(review, line -> {
+            out.println(line);
+            out.flush();
+        });
+        if (unseen.stream().anyMatch(Finding::blocksDeployment)) {
+            throw new CommandFailure(unseen.get(0).toString());
+        }
+        tell(wanted, unseen, "");
+        out.println("Connector " + wanted.name() + (unseen.isEmpty() ? " delivers." : " runs."));
         return 0;
     }
 

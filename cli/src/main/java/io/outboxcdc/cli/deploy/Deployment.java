@@ -18,9 +18,12 @@ import io.outboxcdc.stack.StackException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import static java.util.stream.Collectors.joining;
@@ -29,7 +32,7 @@ import static java.util.stream.Collectors.joining;
 public final class Deployment {
 
     private static final String PREFIX = "topic.prefix";
-    private static final String HEARTBEAT = "heartbeat.action.query";
+    private static final Set<String> OTHER_PIPELINE = Set.of(Checks.NAME_TAKEN, Checks.OTHER_DATABASE, "SLOT_DATABASE");
     private static final Duration DELIVERY = Duration.ofMinutes(2);
 
     private final ConnectRest connect;
@@ -82,11 +85,9 @@ public final class Deployment {
      */
     public Review review() throws InterruptedException {
         List<Finding> problems = new ArrayList<>();
-        Map<String, String> meant;
+        ConfigCheck check;
         try {
-            ConfigCheck check = connect.validate(name, wanted.json());
-            problems.addAll(WorkerReview.problems(wanted.settings(), check));
-            meant = WorkerReview.asMeant(wanted.settings(), check, wanted.accepted());
+            check = connect.validate(name, wanted.json());
         } catch (StackException e) {
             problems.add(Finding.error(
                     "KAFKA_CONNECT",
@@ -98,26 +99,42 @@ public final class Deployment {
             return new Review(false, Optional.empty(), wanted.judge(problems), List.of());
         }
         Map<String, ConnectorFacts> all = all();
+        Optional<ConnectorFacts> existing = Optional.ofNullable(all.get(name));
+        Set<String> deployed = existing.map(found -> found.config().keySet()).orElse(Set.of());
+        problems.addAll(WorkerReview.problems(wanted.settings(), check, deployed));
+        // A misspelt setting that does not block the deployment stays without effect.
+        Set<String> ignored = new HashSet<>(wanted.accepted());
+        ignored.addAll(deployed);
+        Map<String, String> meant = WorkerReview.asMeant(wanted.settings(), check, ignored);
         Facts facts = new Facts(
                 name,
                 all.values().stream().map(ConnectorFacts::forChecks).toList(),
                 wanted.database().flatMap(address -> new DatabaseReview(address, meant).catalog(problems)),
-                wanted.kafka().isPresent() ? KafkaReview.read(wanted.kafka().get(), problems) : Optional.empty());
+                wanted.kafka().isPresent()
+                        ? KafkaReview.read(wanted.kafka().get(), Pipeline.of(meant), problems)
+                        : Optional.empty());
         problems.addAll(Checks.run(Pipeline.of(meant), facts));
         if (facts.database().isPresent()) {
-            problems.addAll(ofOffset(meant, () -> existing().map(this::reader)));
+            // The offset may be another pipeline's, and then advice to delete it would do harm.
+            Optional<Finding> doubt = problems.stream()
+                    .filter(found -> OTHER_PIPELINE.contains(found.code())
+                            && !wanted.accepted().contains(found.code()))
+                    .findFirst();
+            for (Finding found : ofOffset(meant, () -> existing().map(this::reader))) {
+                problems.add(found.withFix(doubt.map(cause -> "Resolve [" + cause.code() + "] first.")
+                        .orElse(found.fix())));
+            }
         }
-        Optional<ConnectorFacts> existing = Optional.ofNullable(all.get(name));
+
         List<String> changes =
                 SettingsDiff.lines(existing.map(ConnectorFacts::config).orElse(Map.of()), wanted.settings());
         return new Review(true, existing, wanted.judge(problems), changes);
     }
 
     /**
-     * Deploys, and returns when the connector delivers, or runs and may have nothing to deliver.
+     * Deploys, and returns when the new task runs.
      *
-     * @return the problems that showed only when the connector was there; none when it delivers. With one that refuses, it is
-     *     not deployed
+     * @return findings about an offset that a deleted connector left behind; if there are any, nothing is deployed
      * @throws StackException when it fails, with the root cause in the first line
      */
     public List<Finding> apply(Review review) {
@@ -137,11 +154,11 @@ public final class Deployment {
             // One that delivers goes on until the worker exchanges its task, and the slot shows when. Else what is seen
             // of the old task could be taken for the new one's.
             if (review.existing().isPresent()
-                    && (wanted.database().isEmpty()
-                            || !delivers(review.existing().get()))) {
+                    && (slot().isEmpty() || !isStreaming(review.existing().get()))) {
                 connector.stop();
             }
-            return start(review, connector);
+            start(review, connector);
+            return List.of();
         } catch (StackException e) {
             String stillStopped = Arrays.stream(e.getSuppressed())
                     .map(also -> ". Besides, " + also.getMessage())
@@ -150,44 +167,31 @@ public final class Deployment {
         }
     }
 
-    /** Whether the connector delivers as it is. */
-    public boolean delivers(ConnectorFacts existing) {
+    /** Waits for progress; returns no finding if it was observed. */
+    public List<Finding> awaitProgress(Review review, Consumer<String> status) {
+        try {
+            return wanted.judge(new Progress(connect, wanted, review.problems()).await(status));
+        } catch (StackException e) {
+            throw new StackException(explain(e), e);
+        }
+    }
+
+    /** Whether the task runs and holds its slot, which a stalled task also does. */
+    public boolean isStreaming(ConnectorFacts existing) {
         return existing.saysRunning()
                 && existing.failedTasks().isEmpty()
                 && slot().map(sign -> sign.look().isPresent()).orElse(true);
     }
 
-    private List<Finding> start(Review review, UntilStarted connector) {
-        DeliverySign sign = slot().orElseGet(() -> DeliverySign.inOffsets(connect, name));
-        ConnectorStart start = new ConnectorStart(connect, name, sign);
+    private void start(Review review, UntilStarted connector) {
         Runnable change = () -> {
             if (review.existing().isPresent() && !review.changes().isEmpty()) {
                 connect.put(name, wanted.json());
             }
             connector.resume();
         };
-        boolean beats = wanted.settings().containsKey(HEARTBEAT);
-        if (wanted.database().isEmpty() && !beats) {
-            // Only an event moves the offset then, and the outbox may be quiet.
-            return start.isSeenBy(change, DELIVERY) ? List.of() : List.of(unseen());
-        }
-        start.by(change, DELIVERY);
-        if (beats) {
-            // A task can take the slot and fail at its first event. The slot moves on when one has got through.
-            wanted.database()
-                    .map(address -> DeliverySign.inConfirmed(address, Reader.slot(wanted.settings())))
-                    .ifPresent(moves -> new ConnectorStart(connect, name, moves).by(() -> {}, DELIVERY));
-        }
-        return List.of();
-    }
-
-    private Finding unseen() {
-        return Finding.warning(
-                "DELIVERY_NOT_SEEN",
-                "connector " + name,
-                "connector " + name + " is RUNNING, but no progress was observed: without " + HEARTBEAT
-                        + " only events advance it",
-                "Write an event, then run outboxctl verify.");
+        slot().ifPresentOrElse(sign -> new ConnectorStart(connect, name, sign).by(change, DELIVERY), change);
+        connect.awaitRunning(name, DELIVERY);
     }
 
     /** The root cause and what to do, in one line: the trace is in the status, and can hold pieces of records. */
@@ -203,6 +207,7 @@ public final class Deployment {
 
     private List<Finding> ofOffset(Map<String, String> settings, Supplier<Optional<Reader>> connector) {
         return wanted.database()
+                .filter(address -> Pipeline.of(settings).slot().isPresent())
                 .map(address -> new DatabaseReview(address, settings).offset(connector))
                 .orElse(List.of());
     }
@@ -216,7 +221,9 @@ public final class Deployment {
     }
 
     private Optional<DeliverySign> slot() {
-        return wanted.database().map(address -> DeliverySign.inSlot(address, Reader.slot(wanted.settings())));
+        return wanted.database()
+                .flatMap(address ->
+                        Pipeline.of(wanted.settings()).slot().map(slot -> DeliverySign.inSlot(address, slot)));
     }
 
     private Optional<ConnectorFacts> existing() {

@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.deploy;
 
 import io.debezium.connector.postgresql.PostgresConnector;
+import io.outboxcdc.admin.model.ConnectorSettings;
 import io.outboxcdc.router.OutboxConnector;
 import io.outboxcdc.router.OutboxRouter;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -47,7 +48,8 @@ final class KnownSettings {
             "header.converter.",
             "predicates.",
             "producer.override.",
-            "admin.override.");
+            "admin.override.",
+            "consumer.override.");
 
     private static final List<String> OF_EVERY_TRANSFORM = List.of("type", "predicate", "negate", "plugin.version");
 
@@ -58,7 +60,7 @@ final class KnownSettings {
 
     /** The names for a configuration; all of its own, where another connector or transform is to read them. */
     static Set<String> of(Map<String, String> settings) {
-        if (!CONNECTORS.contains(settings.getOrDefault("connector.class", ""))) {
+        if (!CONNECTORS.contains(settings.getOrDefault("connector.class", "").trim())) {
             return settings.keySet();
         }
         Set<String> known = new HashSet<>(OF_CONNECT);
@@ -74,7 +76,7 @@ final class KnownSettings {
 
     private static void addTransform(Map<String, String> settings, String prefix, Set<String> known) {
         OF_EVERY_TRANSFORM.forEach(name -> known.add(prefix + name));
-        if (settings.getOrDefault(prefix + "type", "").equals(OutboxRouter.class.getName())) {
+        if (new ConnectorSettings(settings).plugin(prefix + "type").equals("OutboxRouter")) {
             new OutboxRouter<SourceRecord>().config().names().forEach(name -> known.add(prefix + name));
         } else {
             settings.keySet().stream().filter(name -> name.startsWith(prefix)).forEach(known::add);

@@ -3,6 +3,7 @@ package io.outboxcdc.cli.deploy;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.service.NearestName;
 import io.outboxcdc.stack.ConfigCheck;
+import org.postgresql.PGProperty;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,16 +12,46 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What a worker's answer to a configuration tells: its errors, and the names that it does not know. */
 final class WorkerReview {
 
-    /**
-     * Names that no plugin declares and that have an effect all the same: Connect's own for topics, and what Debezium hands
-     * on to the driver.
-     */
-    private static final List<String> PASSED_ON = List.of("topic.creation.", "driver.");
+    /** Prefixes of settings that no plugin declares, because Connect or Debezium passes them on or matches them by pattern. */
+    private static final List<String> PASSED_ON = List.of(
+            "topic.creation.",
+            "driver.",
+            "internal.",
+            "signal.consumer.",
+            "signal.kafka.",
+            "column.mask.",
+            "column.truncate.",
+            "snapshot.select.statement.overrides.",
+            "topic.key.");
+
+    /** Settings that Debezium reads without declaring them to Connect. */
+    private static final Set<String> UNDECLARED = Set.of(
+            "topic.heartbeat.prefix",
+            "topic.heartbeat.name",
+            "topic.delimiter",
+            "topic.cache.size",
+            "topic.transaction",
+            "topic.regex",
+            "topic.replacement",
+            "offset.mismatch.strategy",
+            "money.fraction.digits",
+            "poll.dispatch.interval.ms",
+            "queue.provider.type",
+            "read.only",
+            "signal.file",
+            "include.schema.changes");
+
+    /** Harmless leftovers from Debezium 1 and from its other connectors. */
+    private static final Predicate<String> LEFTOVER = Pattern.compile(
+                    "database\\.server\\.(name|id)|(database|schema)\\.history\\..*")
+            .asMatchPredicate();
 
     /** Debezium's lists of names that prefix settings of their own. */
     private static final List<String> PREFIX_LISTS = List.of("converters", "post.processors");
@@ -30,6 +61,11 @@ final class WorkerReview {
     private WorkerReview() {}
 
     static List<Finding> problems(Map<String, String> settings, ConfigCheck check) {
+        return problems(settings, check, Set.of());
+    }
+
+    /** @param deployed the settings that the connector already runs with; an unknown one among them does not block a change */
+    static List<Finding> problems(Map<String, String> settings, ConfigCheck check, Set<String> deployed) {
         List<Finding> problems = new ArrayList<>();
         check.problems()
                 .forEach((setting, errors) -> errors.forEach(error -> problems.add(Finding.error(
@@ -38,10 +74,14 @@ final class WorkerReview {
                         "the worker refuses " + setting + ": " + error,
                         remedy(setting, error)))));
         for (String setting : unknown(settings, check)) {
-            problems.add(Finding.error(
+            // OutboxRouter fails on an unknown option, unlike the stock router.
+            boolean ofTransform = setting.startsWith("transforms.");
+            boolean harmless = LEFTOVER.test(setting) || (deployed.contains(setting) && !ofTransform);
+            problems.add(new Finding(
                     setting,
+                    harmless ? Finding.Level.WARNING : Finding.Level.ERROR,
                     "setting " + setting,
-                    "nobody knows a setting " + setting + ": Kafka Connect ignores it in silence",
+                    "unknown setting " + setting + (ofTransform ? "" : ": Kafka Connect ignores it"),
                     NearestName.of(setting, check.knownKeys())
                             .map(nearest -> "Did you mean " + nearest + "?")
                             .orElse("Remove it.")));
@@ -58,7 +98,7 @@ final class WorkerReview {
     static Map<String, String> asMeant(Map<String, String> settings, ConfigCheck check, Set<String> accepted) {
         Map<String, String> meant = new TreeMap<>(settings);
         for (String setting : unknown(settings, check)) {
-            if (accepted.contains(setting)) {
+            if (accepted.contains(setting) || LEFTOVER.test(setting)) {
                 continue;
             }
             String value = settings.get(setting);
@@ -70,7 +110,9 @@ final class WorkerReview {
     private static List<String> unknown(Map<String, String> settings, ConfigCheck check) {
         Set<String> passedOn = passedOn(settings, check);
         return settings.keySet().stream()
-                .filter(setting -> !check.knownKeys().contains(setting))
+                .filter(setting -> !check.knownKeys().contains(setting) && !UNDECLARED.contains(setting))
+                .filter(setting -> !setting.startsWith("database.")
+                        || PGProperty.forName(setting.substring("database.".length())) == null)
                 .filter(setting -> passedOn.stream().noneMatch(setting::startsWith))
                 .toList();
     }
@@ -89,6 +131,13 @@ final class WorkerReview {
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .forEach(name -> prefixes.add(name + "."));
+        // Older workers, and converters such as Avro's, do not declare a converter's settings.
+        Stream.of("key.converter.", "value.converter.", "header.converter.")
+                .filter(prefix -> check.knownKeys().stream()
+                        .noneMatch(key -> key.startsWith(prefix) && !key.endsWith("plugin.version")))
+                .forEach(prefixes::add);
+        // Common next to converters that ignore it.
+        prefixes.addAll(List.of("key.converter.schemas.enable", "value.converter.schemas.enable"));
         // Of a class that is not there nobody can know the settings.
         check.problems().keySet().stream()
                 .flatMap(setting -> setting.endsWith(TYPE)

@@ -1,10 +1,12 @@
 package io.outboxcdc.cli.deploy;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.model.Pipeline;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +19,7 @@ class KafkaReviewTest {
         client.setProperty("bootstrap.servers", "kafka");
 
         List<Finding> findings = new ArrayList<>();
-        assertThat(KafkaReview.read(client, findings)).isEmpty();
+        assertThat(KafkaReview.read(client, Pipeline.of(Map.of()), findings)).isEmpty();
         assertThat(findings).singleElement().asString().contains("[KAFKA]", "Correct --bootstrap-servers");
     }
 }

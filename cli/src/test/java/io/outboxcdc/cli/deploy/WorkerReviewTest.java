@@ -18,7 +18,7 @@ class WorkerReviewTest {
     void anUnknownSettingIsToldWithTheNearestName() {
         assertThat(WorkerReview.problems(Map.of("slot.nmae", "x"), new ConfigCheck(KNOWN, Map.of())))
                 .singleElement()
-                .hasToString("[slot.nmae] nobody knows a setting slot.nmae: Kafka Connect ignores it in silence."
+                .hasToString("[slot.nmae] unknown setting slot.nmae: Kafka Connect ignores it."
                         + " To do: Did you mean slot.name?");
     }
 
@@ -52,10 +52,20 @@ class WorkerReviewTest {
     @Test
     void settingsThatAreHandedOnAreNotUnknown() {
         Map<String, String> settings = Map.of(
-                "topic.creation.default.partitions", "1",
-                "driver.socketTimeout", "10",
-                "converters", "isbn, money",
-                "money.type", "x.Money");
+                "topic.creation.default.partitions",
+                "1",
+                "driver.socketTimeout",
+                "10",
+                "topic.heartbeat.prefix",
+                "beat",
+                "database.connectTimeout",
+                "5",
+                "value.converter.schema.registry.url",
+                "x",
+                "converters",
+                "isbn, money",
+                "money.type",
+                "x.Money");
 
         assertThat(WorkerReview.problems(settings, new ConfigCheck(KNOWN, Map.of())))
                 .isEmpty();
@@ -72,5 +82,16 @@ class WorkerReviewTest {
         assertThat(WorkerReview.problems(settings, check))
                 .extracting(Finding::code)
                 .containsExactly("transforms.outbox.type");
+    }
+
+    @Test
+    void anUnknownSettingThatIsAlreadyDeployedBlocksOnlyInATransform() {
+        Map<String, String> settings = Map.of("table.whitelist", "x", "transforms.outbox.old", "x");
+
+        assertThat(WorkerReview.problems(settings, new ConfigCheck(KNOWN, Map.of()), settings.keySet()))
+                .hasSize(2)
+                .filteredOn(Finding::blocksDeployment)
+                .extracting(Finding::code)
+                .containsExactly("transforms.outbox.old");
     }
 }

@@ -612,8 +612,9 @@ public final class SampleBuilder {
                 .toList();
         Catalog catalog = new Catalog(
                 "shop",
+                "UTF8",
                 settings(),
-                List.of(new CatalogTable(relations, columns, rowFilter, false)),
+                List.of(new CatalogTable(relations, columns, rowFilter, false, true, List.of())),
                 List.of(),
                 publicationOid.map(
                         oid -> new Catalog.Publication(oid, List.of("insert"), viaRoot, published, publicationYounger)),

@@ -13,6 +13,7 @@ import java.util.Set;
  */
 public record Catalog(
         String database,
+        String encoding,
         ServerSettings server,
         List<CatalogTable> tables,
         List<TableId> missingTables,

@@ -38,6 +38,7 @@ public final class CatalogReader {
         String role = pipeline.role().orElse("");
         return new Catalog(
                 queries.connection().getCatalog(),
+                queries.list("SHOW server_encoding", row -> row.getString(1)).get(0),
                 server(),
                 tables,
                 selection.missing(tables),
@@ -95,7 +96,9 @@ public final class CatalogReader {
                 trees.getOrDefault(row.getLong("oid"), List.of()),
                 columns.getOrDefault(row.getLong("oid"), List.of()),
                 Queries.text(row, "row_filter"),
-                row.getBoolean("of_relay"));
+                row.getBoolean("of_relay"),
+                row.getBoolean("has_identity"),
+                Queries.texts(row, "grantees"));
         return selection.outboxes(queries.list(with + CatalogSql.TABLES, table, publication, oids));
     }
 

@@ -52,7 +52,13 @@ final class CatalogSql {
                     ELSE pg_get_expr(m.prqual, c.oid) END AS row_filter,
                 EXISTS (SELECT FROM pg_attribute a, pg_class s
                     WHERE a.attrelid = c.oid AND a.attname = 'published_at' AND NOT a.atthasdef
-                        AND s.relname = (c.relname || '_shard')::name AND s.relnamespace = c.relnamespace AND s.oid <> c.oid) AS of_relay
+                        AND s.relname = (c.relname || '_shard')::name AND s.relnamespace = c.relnamespace AND s.oid <> c.oid) AS of_relay,
+                c.relreplident = 'f' OR EXISTS (SELECT FROM pg_index i WHERE i.indrelid = c.oid
+                    AND (i.indisreplident OR i.indisprimary AND c.relreplident = 'd')) AS has_identity,
+                ARRAY(SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE pg_get_userbyid(grantee)::text END
+                    FROM (SELECT c.relacl UNION ALL SELECT attacl FROM pg_attribute WHERE attrelid = c.oid AND NOT attisdropped) a (acl),
+                        aclexplode(acl)
+                    WHERE grantee <> c.relowner AND privilege_type IN ('SELECT', 'INSERT') ORDER BY 1) AS grantees
             FROM pg_class c LEFT JOIN members m ON m.prrelid = c.oid AND m.prpubid = (SELECT oid FROM pub)
             WHERE c.oid = ANY (?::oid[]) ORDER BY c.relnamespace, c.relname
             """;

@@ -12,9 +12,15 @@ import java.util.Optional;
  * @param relations the table, followed by its partitions at all levels
  * @param rowFilter the publication's condition, unless other filtered publications share the table
  * @param ofRelay whether the polling relay publishes it
+ * @param grantees the roles besides the owner that may read or insert rows, or {@code PUBLIC}
  */
 public record CatalogTable(
-        List<Relation> relations, List<Column> columns, Optional<String> rowFilter, boolean ofRelay) {
+        List<Relation> relations,
+        List<Column> columns,
+        Optional<String> rowFilter,
+        boolean ofRelay,
+        boolean hasReplicaIdentity,
+        List<String> grantees) {
 
     /**
      * The table or a partition.

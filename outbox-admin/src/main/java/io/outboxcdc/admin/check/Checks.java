@@ -7,8 +7,15 @@ import io.outboxcdc.admin.model.Pipeline;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 /** The list of checks that {@code outboxctl} and the monitor share. */
 public final class Checks {
+
+    /** The connector's name belongs to a pipeline that reads another database or slot. */
+    public static final String NAME_TAKEN = "CONNECTOR_NAME_TAKEN";
+
+    /** The facts were read from another database than the connector's. */
+    public static final String OTHER_DATABASE = "DATABASE_MISMATCH";
 
     private Checks() {}
 
@@ -35,6 +42,19 @@ public final class Checks {
     }
 
     private static void database(Pipeline pipeline, Facts facts, Catalog catalog, Findings out) {
+        String database = pipeline.settings()
+                .resolved("database.dbname", catalog.database())
+                .orElse(catalog.database());
+        if (!database.equals(catalog.database())) {
+            out.error(
+                    OTHER_DATABASE,
+                    "the connector reads database " + database + ", but " + catalog.database() + " was checked",
+                    "Correct the JDBC URL or database.dbname.");
+        }
+        Stream.of("slot.name", "publication.name", "plugin.name", Pipeline.TABLES)
+                .filter(pipeline.settings()::isReference)
+                .forEach(key -> out.info(
+                        "NOT_CHECKED", "a config provider supplies " + key, "Spell the value out to have it checked."));
         List<CatalogTable> ofRelay =
                 catalog.tables().stream().filter(CatalogTable::ofRelay).toList();
         for (CatalogTable table : ofRelay) {

@@ -53,6 +53,7 @@ record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findin
                     + " If the table is not an outbox, exclude it with table.include.list.";
             report("COLUMN_MISSING", out.object() + " has no column " + String.join(" or ", names), fix);
         }
+        found.ifPresent(this::reachesRouter);
         return found;
     }
 
@@ -63,9 +64,41 @@ record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findin
             case HEADERS -> expect(isText(column), column, "json, jsonb, text or hstore");
             case TIMESTAMP -> expect(type.matches("timestamp [a-z ]+"), column, "a timestamp");
             case SCHEMA_VERSION -> expect(type.equals("smallint") || type.equals("integer"), column, "an integer");
-            case PAYLOAD -> ConverterChecks.column(pipeline, "value", type, out);
+            case ID -> written("header", column);
+            case KEY -> written("key", column);
+            case PAYLOAD -> written("value", column);
             default -> {}
         }
+    }
+
+    private void reachesRouter(Column column) {
+        String subject = "column " + column.name() + " of " + out.object();
+        pipeline.excludedBy(table.id(), column.name())
+                .ifPresent(key -> report(key, key + " removes " + subject, "Allow the column."));
+        String unknown = "include.unknown.datatypes";
+        if (column.category() == 'C' && !pipeline.settings().flag(unknown, false)) {
+            report("COLUMN_TYPE", "Debezium omits " + subject + ", which has a composite type", "Use text or jsonb.");
+        }
+    }
+
+    private void written(String part, Column column) {
+        String subject = "column " + column.name() + " of " + out.object();
+        if (column.type().equals("oid") && part.equals("value")) {
+            report(
+                    "COLUMN_TYPE",
+                    subject + " is a large object: Kafka would receive its number, not its content",
+                    "Use text, jsonb or bytea. In Hibernate, remove @Lob.");
+        } else if (column.type().equals("numeric")
+                && !part.equals("header")
+                && pipeline.settings()
+                        .keyword("decimal.handling.mode", "precise")
+                        .equals("precise")) {
+            out.warn(
+                    "decimal.handling.mode",
+                    subject + " is numeric, which JSON carries as Base64",
+                    "Set decimal.handling.mode=string.");
+        }
+        ConverterChecks.column(pipeline, part, column.type(), out);
     }
 
     /** Debezium delivers most types as strings, except arrays, booleans, dates, geometry, numbers, intervals and bits. */

@@ -32,6 +32,8 @@ final class ConnectorChecks {
                 .orElse(true);
         if (pipeline.settings().text(query).isEmpty()) {
             out.warn(query, "no " + query + ": " + effect, SettingChecks.COPY);
+        } else if (!pipeline.sendsHeartbeats()) {
+            out.warn("heartbeat.interval.ms", "no heartbeat.interval.ms: " + effect, SettingChecks.COPY);
         } else if (!published && !pipeline.heartbeatMentions(MESSAGE)) {
             out.warn(query, query + " writes to no table of the slot's publication: " + effect, SettingChecks.COPY);
         }
@@ -41,7 +43,29 @@ final class ConnectorChecks {
         }
     }
 
+    /** Another database or slot alone can be a failover. Together with other tables or topics it is another service. */
+    private static void identity(Pipeline pipeline, Pipeline deployed, Findings out) {
+        if (pipeline.database().equals(deployed.database()) && !pipeline.differsFrom(deployed, "slot.name")) {
+            return;
+        }
+        String name = "database.dbname";
+        boolean comparable =
+                pipeline.settings().isReference(name) == deployed.settings().isReference(name);
+        boolean other = (comparable && pipeline.differsFrom(deployed, name))
+                || pipeline.differsFrom(deployed, "topic.prefix")
+                || pipeline.differsFrom(deployed, Pipeline.TABLES);
+        out.errorIf(
+                other,
+                Checks.NAME_TAKEN,
+                out.object() + " already reads slot "
+                        + deployed.settings().text("slot.name").orElse("debezium") + " of " + deployed.database()
+                        + ": this configuration replaces that pipeline",
+                "Deploy a second pipeline under its own name with --connector NAME. To move the existing one, add"
+                        + " --accept " + Checks.NAME_TAKEN + ".");
+    }
+
     private static void deployed(Pipeline pipeline, Connector deployed, Findings out) {
+        identity(pipeline, deployed.pipeline(), out);
         if (deployed.version().matches("([0-2]\\.\\d+|3\\.[0-6])\\..*")) {
             String problem =
                     "Debezium " + deployed.version() + " can lose rows of COPY and overlapping transactions on restart";
@@ -56,13 +80,26 @@ final class ConnectorChecks {
 
     /** A second connector on a slot reports RUNNING and waits forever, or takes over when the first stops. */
     private static void neighbour(Pipeline pipeline, Connector other, Findings out) {
-        if (other.pipeline().database().equals(pipeline.database())
+        boolean postgres =
+                other.pipeline().settings().plugin("connector.class").matches("(Outbox|Postgres)(Connector)?");
+        if (!postgres) {
+            return;
+        }
+        // Slot names are unique per server, not per database.
+        if (other.pipeline().server().equals(pipeline.server())
                 && !pipeline.differsFrom(other.pipeline(), "slot.name")) {
             out.error(
                     "SLOT_SHARED",
                     "connector " + other.name() + " also reads slot "
                             + pipeline.slot().orElse("") + ": only one of them gets events",
                     "Give this connector its own slot. If it replaces the other one, stop that first.");
+        } else if (!pipeline.differsFrom(other.pipeline(), "topic.prefix")) {
+            out.error(
+                    "TOPIC_PREFIX_SHARED",
+                    "connector " + other.name()
+                            + " has the same topic.prefix: their heartbeats mix, and a task stalls at"
+                            + " startup because its metric names are taken",
+                    "Give the newer connector its own topic.prefix.");
         }
     }
 }

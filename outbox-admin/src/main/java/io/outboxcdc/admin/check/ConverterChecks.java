@@ -3,6 +3,7 @@ package io.outboxcdc.admin.check;
 import io.outboxcdc.admin.model.ConverterKind;
 import io.outboxcdc.admin.model.Pipeline;
 
+import java.util.EnumSet;
 import java.util.List;
 /** Whether the converters write what the router produces: text or bytes unchanged, unless it builds structures. */
 final class ConverterChecks {
@@ -12,13 +13,16 @@ final class ConverterChecks {
     private ConverterChecks() {}
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
+        decimals(pipeline, out);
         for (String part : List.of("key", "value", "header")) {
             String key = part + ".converter";
             ConverterKind converter = pipeline.converter(part);
             boolean header = part.equals("header");
             if (quotes(pipeline, part)) {
                 String fix = header ? "Use org.apache.kafka.connect.storage.StringConverter." : OURS;
-                out.error(key, "JsonConverter writes quotes around each " + part, fix);
+                // Consumers of a deployed connector already expect the quotes.
+                boolean established = facts.isDeployedWith(deployed -> quotes(deployed, part));
+                out.errorIf(!established, key, "JsonConverter writes quotes around each " + part, fix);
             } else if (converter == ConverterKind.WORKER_DEFAULT && !header) {
                 out.warn(key, "no " + key + ": the worker's default applies, which usually quotes text", OURS);
             } else if (converter == ConverterKind.BYTES && !header && pipeline.sendsHeartbeats()) {
@@ -38,6 +42,20 @@ final class ConverterChecks {
             out.error(part + ".converter", found + ": StringConverter writes a Java object's name instead", OURS);
         } else if (pipeline.converter(part) == ConverterKind.BYTES && !bytes) {
             out.error(part + ".converter", found + ": ByteArrayConverter fails on the first event", OURS);
+        }
+    }
+
+    private static void decimals(Pipeline pipeline, Findings out) {
+        String key = "value.converter.decimal.format";
+        boolean json = EnumSet.of(ConverterKind.JSON, ConverterKind.OUTBOX, ConverterKind.WORKER_DEFAULT)
+                .contains(pipeline.converter("value"));
+        boolean exact = pipeline.routers().stream().anyMatch(router -> !router.stock() && router.expandsPayload());
+        if (json && exact && !pipeline.settings().keyword(key, "base64").equals("numeric")) {
+            out.warn(
+                    key,
+                    "an expanded number that neither a long nor a double holds exactly becomes a Decimal, which is"
+                            + " written to JSON as Base64",
+                    "Set " + key + "=NUMERIC next to value.converter.");
         }
     }
 

@@ -32,6 +32,10 @@ public record Finding(String code, Level severity, String object, String problem
         return severity == Level.CRITICAL || severity == Level.ERROR;
     }
 
+    public Finding withFix(String other) {
+        return new Finding(code, severity, object, problem, other);
+    }
+
     /** The same finding once the operator has accepted it. */
     public Finding accepted() {
         return new Finding(code, Level.INFO, object, problem, fix);

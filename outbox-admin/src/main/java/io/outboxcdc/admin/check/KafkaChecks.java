@@ -18,12 +18,37 @@ final class KafkaChecks {
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
         collisions(pipeline, facts.kafka().map(KafkaCluster::topicNames).orElse(Set.of()), out);
-        facts.kafka().ifPresent(kafka -> transactions(kafka, out.on("brokers")));
+        facts.kafka().ifPresent(kafka -> {
+            transactions(pipeline, kafka, out.on("brokers"));
+            TopicChecks.run(pipeline, kafka, out);
+        });
+        String key = "producer.override.max.request.size";
+        long needed = pipeline.maxRecordBytes().orElse(0L) + TopicChecks.FRAMING_BYTES;
+        if (pipeline.maxRequestBytes() < needed) {
+            String problem = "the router's max.record.bytes exceeds the producer's limit of "
+                    + pipeline.maxRequestBytes() + " bytes";
+            out.errorIf(pipeline.settings().number(key).isPresent(), key, problem, "Set " + key + "=" + needed + ".");
+        }
+        if (pipeline.routers().stream().anyMatch(router -> router.eventTopics().isEmpty())) {
+            out.info(
+                    "NOT_CHECKED",
+                    "route.topic.replacement could yield any topic, so existing event topics are not checked",
+                    "List the aggregate types in OutboxRouter's route.topic.allow.list.");
+        }
     }
 
-    /** Independent of the connector's settings: a worker with exactly-once enabled runs every connector in transactions. */
-    private static void transactions(KafkaCluster kafka, Findings out) {
+    /** Reported for every connector: a worker with exactly-once enabled runs every connector in transactions. */
+    private static void transactions(Pipeline pipeline, KafkaCluster kafka, Findings out) {
         String atLeastOnce = "workers with exactly.once.source.support=disabled and the at-least-once configuration.";
+        if (kafka.transactionVersion() >= 2) {
+            out.add(
+                    pipeline.requiresExactlyOnce() ? Finding.Level.WARNING : Finding.Level.INFO,
+                    "TRANSACTION_VERSION",
+                    "the brokers use transaction.version=" + kafka.transactionVersion()
+                            + ": with exactly-once, a race in the producer's commit can hang the task and duplicate events",
+                    "Run kafka-features downgrade --feature transaction.version=1 and restart the task, or use "
+                            + atLeastOnce);
+        }
         if (kafka.metadataLevel() >= METADATA_4_3 && kafka.metadataLevel() <= METADATA_4_4) {
             out.warn(
                     "KAFKA_20734",

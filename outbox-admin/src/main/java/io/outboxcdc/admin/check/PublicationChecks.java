@@ -13,6 +13,15 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
 
     void run(Catalog catalog, Findings all) {
         Findings out = all.on(label());
+        boolean creates = pipeline.configured()
+                && Set.of("all_tables", "filtered").contains(pipeline.publicationAutocreateMode());
+        if (catalog.publication().isEmpty() && catalog.slot().isEmpty() && creates) {
+            out.info(
+                    "PUBLICATION_MISSING",
+                    label() + " does not exist yet",
+                    "Make sure that the connector's role may create it.");
+            return;
+        }
         if (catalog.publication().isEmpty()) {
             out.critical(
                     "PUBLICATION_MISSING",
@@ -43,21 +52,66 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
         String add = alter("ADD TABLE " + Findings.sql(table.id()));
         String readd = "In one transaction: " + alter("DROP TABLE " + Findings.sql(table.id())) + " " + add;
         if (!table.published()) {
-            out.critical("PUBLICATION_WITHOUT_TABLE", label() + " does not contain " + out.object(), add);
+            // In filtered mode the connector adds a newly captured table when it restarts.
+            boolean added = pipeline.publicationAutocreateMode().equals("filtered")
+                    && facts.isDeployedWith(
+                            deployed -> deployed.excludedBy(table.id()).isPresent());
+            out.add(
+                    added ? Finding.Level.WARNING : Finding.Level.CRITICAL,
+                    "PUBLICATION_WITHOUT_TABLE",
+                    label() + " does not contain " + out.object(),
+                    add);
         } else if (table.root().partitioned()) {
             partitions(table, publication, out);
         }
         table.rowFilter().ifPresent(filter -> {
             String problem = label() + " publishes only some rows of " + table.id() + ": WHERE " + filter;
-            out.critical("PUBLICATION_ROW_FILTER", problem, readd);
+            // A polling table's "published_at IS NULL" passes every insert that leaves the column alone.
+            boolean passesInserts = table.columns().stream()
+                    .anyMatch(column -> !column.hasDefault()
+                            && column.category() == 'D'
+                            && filter.equals("(" + Findings.sql(column.name()) + " IS NULL)"));
+            out.add(
+                    passesInserts ? Finding.Level.WARNING : Finding.Level.CRITICAL,
+                    "PUBLICATION_ROW_FILTER",
+                    problem,
+                    readd);
         });
+        updates(table, publication, out);
         List<String> columns = ColumnChecks.unpublished(pipeline, table);
         if (!columns.isEmpty()) {
             String problem = label() + " leaves out " + String.join(", ", columns) + " of " + out.object();
-            String shipped =
-                    " With the shipped scripts, SET outbox.publish_created_at = 'on' and reapply them instead.";
-            out.critical(
-                    "PUBLICATION_WITHOUT_COLUMN", problem, columns.contains("created_at") ? readd + shipped : readd);
+            String fix = readd;
+            if (columns.stream()
+                    .flatMap(column -> table.column(column).stream())
+                    .anyMatch(CatalogTable.Column::generated)) {
+                fix = "Generated columns are not replicated by default. Use an ordinary column.";
+            } else if (columns.contains("created_at")) {
+                fix += " With the shipped scripts, SET outbox.publish_created_at = 'on' and reapply them instead.";
+            }
+            out.critical("PUBLICATION_WITHOUT_COLUMN", problem, fix);
+        }
+    }
+
+    /** Applications that come from polling still update and delete their rows. */
+    private void updates(CatalogTable table, Publication publication, Findings out) {
+        boolean updates = publication.operations().contains("update");
+        if (!table.hasReplicaIdentity() && (updates || publication.operations().contains("delete"))) {
+            out.warn(
+                    "TABLE_WITHOUT_REPLICA_IDENTITY",
+                    out.object() + " has no replica identity: PostgreSQL rejects published updates and deletes",
+                    "Add a primary key, or " + alter("SET (publish = 'insert')"));
+        }
+        String option = "table.op.invalid.behavior";
+        if (updates
+                && !pipeline.skips("u")
+                && table.router(pipeline)
+                        .filter(router -> router.options().keyword(option, "").equals("fatal"))
+                        .isPresent()) {
+            out.warn(
+                    option,
+                    option + "=fatal: any update of " + out.object() + " stops the task",
+                    "Set skipped.operations=u,d,t.");
         }
     }
 

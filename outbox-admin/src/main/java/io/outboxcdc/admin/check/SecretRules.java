@@ -32,7 +32,12 @@ public final class SecretRules {
         new TreeMap<>(pipeline.settings().raw()).forEach((key, value) -> {
             if (isInClear(key, value)) {
                 String problem = "a secret in clear text in " + key + ": Connect's REST API exposes it";
-                out.error(key, problem, "Use a config provider, such as ${env:OUTBOX_DB_PASSWORD}.");
+                // Refusing the change would not protect a secret that is already deployed.
+                out.errorIf(
+                        !facts.isDeployedWith(deployed -> !deployed.differsFrom(pipeline, key)),
+                        key,
+                        problem,
+                        "Use a config provider, such as ${env:OUTBOX_DB_PASSWORD}.");
             }
         });
     }

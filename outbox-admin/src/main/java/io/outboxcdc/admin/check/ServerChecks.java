@@ -3,17 +3,31 @@ package io.outboxcdc.admin.check;
 import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.catalog.ServerSettings;
+
+import java.util.Set;
 /** Server settings that prevent replication or make an outage worse. */
 final class ServerChecks {
 
     private static final double CROWDED = 0.8;
     private static final long DAY_SECONDS = 86_400;
 
+    /** Encodings in which every storable character converts to UTF-8, as the connector requires. */
+    private static final Set<String> CONVERTIBLE = Set.of("UTF8", "LATIN1", "LATIN2", "LATIN9");
+
     private ServerChecks() {}
 
     static void run(Catalog catalog, Findings out) {
         ServerSettings server = catalog.server();
         run(server, out);
+        if (!CONVERTIBLE.contains(catalog.encoding())) {
+            out.on("database " + catalog.database())
+                    .warn(
+                            "DATABASE_ENCODING",
+                            "database " + catalog.database() + " uses " + catalog.encoding()
+                                    + ": one published value that is not convertible to UTF-8 blocks the slot",
+                            "Use a UTF8 database, or reject such rows: sql/20_outbox.sql does, and other tables need"
+                                    + " CHECK (length(convert_to(COLUMN::text, 'UTF8')) >= 0) on each published text or JSON column.");
+        }
         boolean streaming = catalog.slot().flatMap(ReplicationSlot::activePid).isPresent();
         if (!streaming && server.usedWalSenders() >= server.maxWalSenders()) {
             String fix = restartWith("max_wal_senders", server.usedWalSenders() + 2);

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.catalog.ServerSettings;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Router;
 /** Whether the slot is usable, and the connector's role may read it. */
 final class SlotChecks {
 
@@ -19,15 +20,26 @@ final class SlotChecks {
             catalog.slot()
                     .ifPresentOrElse(
                             slot -> existing(pipeline, facts, slot, catalog.database(), ofSlot),
-                            () -> missing(catalog.server(), ofSlot));
+                            () -> missing(pipeline, catalog.server(), ofSlot));
         }
-        pipeline.role().ifPresent(name -> role(Findings.sql(name), catalog, out.on("role " + name)));
+        // A login that is streaming works, even if a proxy or a managed service maps it to another role.
+        boolean proven = catalog.slot().flatMap(ReplicationSlot::activePid).isPresent()
+                && facts.isDeployedWith(deployed -> deployed.role().equals(pipeline.role()));
+        pipeline.role()
+                .filter(name -> !proven || catalog.role().isPresent())
+                .ifPresent(name -> role(Findings.sql(name), catalog, out.on("role " + name)));
     }
 
-    private static void missing(ServerSettings server, Findings out) {
-        out.error(
+    private static void missing(Pipeline pipeline, ServerSettings server, Findings out) {
+        boolean snapshot =
+                pipeline.takesSnapshot() && pipeline.routers().stream().noneMatch(Router::dropsSnapshot);
+        out.errorIf(
+                !snapshot,
                 "SLOT_MISSING",
-                out.object() + " does not exist: the connector would create it and miss every row committed before",
+                out.object() + " does not exist: the connector would create it and "
+                        + (snapshot
+                                ? "publish the rows that are still in the table"
+                                : "miss every row committed before"),
                 "Apply sql/40_slot.sql, or correct slot.name. If it existed before, see " + RECOVER);
         if (server.usedSlots() >= server.maxSlots()) {
             String fix = ServerChecks.restartWith("max_replication_slots", server.usedSlots() + 2);

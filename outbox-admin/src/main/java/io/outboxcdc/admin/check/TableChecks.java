@@ -6,8 +6,16 @@ import io.outboxcdc.admin.catalog.CatalogTable.Relation;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
 /** Whether the outbox tables exist and their rows reach the WAL. */
 final class TableChecks {
+
+    private static final Predicate<String> OUR_ROLE =
+            Pattern.compile("(.+_)?outbox_(owner|writer|cdc|monitor|relay)").asMatchPredicate();
 
     private TableChecks() {}
 
@@ -18,6 +26,15 @@ final class TableChecks {
             String problem = "table " + table + " does not exist in database " + catalog.database();
             out.on("table " + table).add(severity, "TABLE_MISSING", problem, fix);
         }
+        boolean needsTable = pipeline.routers().stream()
+                .anyMatch(router -> router.messagePrefix().isEmpty());
+        if (needsTable
+                && catalog.tables().isEmpty()
+                && catalog.missingTables().isEmpty()
+                && catalog.publication().isPresent()) {
+            out.error(
+                    "TABLE_MISSING", "no outbox table in database " + catalog.database() + " reaches the router", fix);
+        }
         for (CatalogTable table : catalog.tables()) {
             Findings ofTable = out.on("table " + table.id());
             for (Relation leaf : table.leaves()) {
@@ -27,7 +44,27 @@ final class TableChecks {
                             "TABLE_NOT_LOGGED", problem, "ALTER TABLE " + Findings.sql(leaf.id()) + " SET LOGGED;");
                 }
             }
+            grantees(pipeline, table, ofTable);
             table.router(pipeline).ifPresent(router -> new ColumnChecks(pipeline, router, table, ofTable).run());
+        }
+    }
+
+    /** Our scripts grant access through their own roles. On any other table, direct grants are normal. */
+    private static void grantees(Pipeline pipeline, CatalogTable table, Findings out) {
+        List<String> others = table.grantees().stream()
+                .filter(OUR_ROLE.negate())
+                .filter(role -> !pipeline.role().equals(Optional.of(role)))
+                .map(role -> role.equals("PUBLIC") ? role : Findings.sql(role))
+                .toList();
+        if (!others.isEmpty()) {
+            boolean unexpected =
+                    others.contains("PUBLIC") || table.grantees().stream().anyMatch(OUR_ROLE);
+            String roles = String.join(", ", others);
+            out.add(
+                    unexpected ? Finding.Level.WARNING : Finding.Level.INFO,
+                    "TABLE_GRANTEES",
+                    roles + " can read or write events in " + out.object(),
+                    "If that is unintended, REVOKE ALL ON " + Findings.sql(table.id()) + " FROM " + roles + ";");
         }
     }
 }

@@ -1,9 +1,56 @@
 package io.outboxcdc.admin.kafka;
 
+import io.outboxcdc.admin.model.ConnectorSettings;
+import io.outboxcdc.admin.model.Pipeline;
+
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 /**
- * What the brokers report.
+ * What the brokers report. A number is 0, and a topic or setting is absent, when the login may not read it.
  *
- * @param metadataLevel the highest {@code metadata.version} that a broker supports; 0 when unknown
+ * @param metadataLevel the highest {@code metadata.version} that a broker supports
+ * @param transactionVersion the finalized level of the {@code transaction.version} feature
+ * @param topics the existing topics that the pipelines write
  */
-public record KafkaCluster(int metadataLevel, Set<String> topicNames) {}
+public record KafkaCluster(
+        int brokers,
+        int metadataLevel,
+        int transactionVersion,
+        ConnectorSettings brokerSettings,
+        Set<String> topicNames,
+        Map<String, Topic> topics) {
+
+    private static final Map<String, String> BROKER_NAMES = Map.of(
+            "max.message.bytes", "message.max.bytes",
+            "min.insync.replicas", "min.insync.replicas",
+            "replication.factor", "default.replication.factor",
+            "partitions", "num.partitions");
+
+    /** A topic. {@code replicas} is the lowest count among its partitions. */
+    public record Topic(long partitions, long replicas, ConnectorSettings settings) {}
+
+    /** The topic as Connect would create it: the first matching creation group, then the default group, then the broker's defaults. */
+    public Topic asCreated(Pipeline pipeline, String name) {
+        Map<String, String> config = new HashMap<>(brokerSettings.under("log.").raw());
+        BROKER_NAMES.forEach(
+                (key, ofBroker) -> brokerSettings.text(ofBroker).ifPresent(value -> config.put(key, value)));
+        ConnectorSettings creation = pipeline.settings().under("topic.creation.");
+        Map<String, String> given = new HashMap<>(creation.under("default.").raw());
+        creation.list("groups").stream()
+                .map(group -> creation.under(group + "."))
+                .filter(group -> group.matches("include", name).orElse(false)
+                        && !group.matches("exclude", name).orElse(false))
+                .findFirst()
+                .ifPresent(group -> given.putAll(group.raw()));
+        given.entrySet()
+                .removeIf(entry -> BROKER_NAMES.containsKey(entry.getKey())
+                        && entry.getValue().trim().equals("-1"));
+        config.putAll(given);
+        ConnectorSettings settings = new ConnectorSettings(config);
+        return new Topic(
+                settings.number("partitions").orElse(0L),
+                settings.number("replication.factor").orElse(0L),
+                settings);
+    }
+}

@@ -74,9 +74,12 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
 
     /** {@code host:port/database} as configured, with references left in place. */
     public String database() {
+        return server() + "/" + settings.text("database.dbname").orElse("");
+    }
+
+    public String server() {
         return settings.text("database.hostname").orElse("") + ":"
-                + settings.text("database.port").orElse("5432") + "/"
-                + settings.text("database.dbname").orElse("");
+                + settings.text("database.port").orElse("5432");
     }
 
     public Optional<String> topicPrefix() {
@@ -116,6 +119,28 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
                 && routers.stream()
                         .flatMap(router -> router.eventTopics().stream())
                         .anyMatch(topics -> topics.matcher(topic).matches());
+    }
+
+    /** Whether the connector writes a topic. Connect does not reveal the worker's offsets topic, so that goes by its usual names. */
+    public boolean writes(String topic) {
+        return isEventTopic(topic)
+                || deadLetterTopics().contains(topic)
+                || (sendsHeartbeats() && heartbeatTopic().equals(Optional.of(topic)))
+                || settings.text("offsets.storage.topic")
+                        .map(topic::equals)
+                        .orElseGet(() -> topic.matches(".*connect.*[-_.]offsets?"));
+    }
+
+    /** The largest record that a router lets through; empty when none has a limit. */
+    public Optional<Long> maxRecordBytes() {
+        return routers.stream()
+                .flatMap(router -> router.maxRecordBytes().stream())
+                .max(Long::compare);
+    }
+
+    /** The producer's limit, assuming that the worker keeps Kafka's default. */
+    public long maxRequestBytes() {
+        return settings.number("producer.override.max.request.size").orElse(1_048_576L);
     }
 
     /** The event topics that the routers' allow lists spell out. */

@@ -95,7 +95,14 @@ class DatabaseChecksTest {
 
     private List<Finding> findings() {
         Catalog catalog = new Catalog(
-                "shop", server, tables, tables.isEmpty() ? List.of(OUTBOX) : List.of(), publication, slot, role);
+                "shop",
+                "UTF8",
+                server,
+                tables,
+                tables.isEmpty() ? List.of(OUTBOX) : List.of(),
+                publication,
+                slot,
+                role);
         return Checks.run(pipeline, new Facts("outbox", connectors, Optional.of(catalog), Optional.empty()));
     }
 
@@ -117,7 +124,7 @@ class DatabaseChecksTest {
         Stream.of("id", "aggregate_type", "aggregate_id", "event_type", "payload", "headers")
                 .forEach(name -> columns.add(new Column(name, "text", 'S', false, false, false, true)));
         columns.add(new Column("created_at", "timestamp with time zone", 'D', true, false, false, false));
-        return List.of(
-                new CatalogTable(List.of(new Relation(OUTBOX, false, true, true)), columns, Optional.empty(), ofRelay));
+        return List.of(new CatalogTable(
+                List.of(new Relation(OUTBOX, false, true, true)), columns, Optional.empty(), ofRelay, true, List.of()));
     }
 }

@@ -1,18 +1,26 @@
 package io.outboxcdc.admin.check;
 
 import io.outboxcdc.admin.kafka.KafkaCluster;
+import io.outboxcdc.admin.model.ConnectorSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 class KafkaChecksTest {
 
+    private final Map<String, KafkaCluster.Topic> topics = new HashMap<>();
+    private final Map<String, String> broker =
+            new HashMap<>(Map.of("default.replication.factor", "3", "message.max.bytes", "1048588"));
+    private int transactions = 1;
     private int metadata = 29;
     private Set<String> names = Set.of();
 
@@ -38,8 +46,79 @@ class KafkaChecksTest {
                 .hasSize(1);
     }
 
+    @Test
+    void warnsOfTransactionVersionTwo() {
+        transactions = 2;
+
+        assertThat(findings())
+                .extracting(Finding::code, Finding::severity)
+                .containsExactly(tuple("TRANSACTION_VERSION", Finding.Level.WARNING));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "outbox.event.order, max.message.bytes, 500000, TOPIC_MAX_MESSAGE_BYTES, WARNING",
+        "outbox.dead-letter, max.message.bytes, 500000, TOPIC_MAX_MESSAGE_BYTES, ERROR",
+        "__debezium-heartbeat.outbox, max.message.bytes, 100, TOPIC_MAX_MESSAGE_BYTES, ERROR",
+        "outbox.dead-letter, cleanup.policy, 'compact,delete', TOPIC_COMPACTED, ERROR",
+        "outbox.event.order, cleanup.policy, compact, TOPIC_COMPACTED, WARNING",
+        "outbox.event.order, message.timestamp.before.max.ms, 86400000, TOPIC_TIMESTAMP_LIMIT, ERROR",
+        "outbox.event.order, message.timestamp.after.max.ms, 1000, TOPIC_TIMESTAMP_LIMIT, ERROR",
+        "connect-offsets, min.insync.replicas, 4, TOPIC_MIN_ISR, WARNING"
+    })
+    void namesTheTopicThatCanRejectRecords(String name, String key, String value, String code, Finding.Level severity) {
+        topic(name, 3, Map.of(key, value));
+        topic("unrelated", 1, Map.of(key, value));
+
+        assertThat(findings(".table.field.event.timestamp=created_at"))
+                .extracting(Finding::code, Finding::object, Finding::severity)
+                .containsExactly(tuple(code, "topic " + name, severity));
+    }
+
+    @Test
+    void kafkasDefaultReplicationFactorLeavesOneCopyOnThreeBrokers() {
+        broker.put("default.replication.factor", "1");
+        topic("outbox-connect-offsets", 1, Map.of("cleanup.policy", "compact"));
+
+        assertThat(findings())
+                .allMatch(finding -> finding.code().equals("TOPIC_NOT_REPLICATED"))
+                .extracting(Finding::object)
+                .contains("new topic outbox.event.*", "new topic outbox.dead-letter", "topic outbox-connect-offsets");
+        assertThat(findings("topic.creation.default.replication.factor=3"))
+                .extracting(Finding::object)
+                .contains("new topic outbox.dead-letter")
+                .doesNotContain("new topic outbox.event.*");
+    }
+
+    @Test
+    void newTopicsInheritTheBrokersLimitUnlessConnectOverridesIt() {
+        broker.put("message.max.bytes", "65536");
+
+        assertThat(findings())
+                .extracting(Finding::code)
+                .containsOnly("TOPIC_MAX_MESSAGE_BYTES", "producer.override.batch.size");
+        assertThat(findings("topic.creation.default.max.message.bytes=2000000")).isEmpty();
+        assertThat(findings(".max.record.bytes=65436", "producer.override.batch.size=16384"))
+                .isEmpty();
+    }
+
+    @Test
+    void reportsADeadLetterTopicThatNothingCreates() {
+        broker.put("auto.create.topics.enable", "false");
+
+        assertThat(findings()).isEmpty();
+        assertThat(findings("topic.creation.default.partitions="))
+                .extracting(Finding::code, Finding::object)
+                .contains(tuple("TOPIC_MISSING", "new topic outbox.dead-letter"));
+    }
+
+    private void topic(String name, int replicas, Map<String, String> settings) {
+        topics.put(name, new KafkaCluster.Topic(1, replicas, new ConnectorSettings(settings)));
+        names = topics.keySet();
+    }
+
     private List<Finding> findings(String... changes) {
-        KafkaCluster kafka = new KafkaCluster(metadata, names);
+        KafkaCluster kafka = new KafkaCluster(3, metadata, transactions, new ConnectorSettings(broker), names, topics);
         return Checks.run(Shipped.with(changes), new Facts("outbox", List.of(), Optional.empty(), Optional.of(kafka)));
     }
 }

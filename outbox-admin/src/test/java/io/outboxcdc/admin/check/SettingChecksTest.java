@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 class SettingChecksTest {
 
@@ -147,7 +148,12 @@ class SettingChecksTest {
     void anExpandedPayloadIsForAConverterThatWritesStructures() throws IOException {
         Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
         settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
-        settings.put("transforms.outbox.table.expand.json.payload", "true");
+        settings.put("transforms.outbox.table.expand.json.payload", "True");
+        assertThat(findings(settings))
+                .extracting(Finding::code, Finding::blocksDeployment)
+                .containsExactly(tuple("value.converter.decimal.format", false));
+
+        settings.put("value.converter.decimal.format", "numeric");
 
         assertThat(findings(settings)).isEmpty();
     }

@@ -70,7 +70,8 @@ public record OutboxTarget(
         config.put("transforms.outbox.type", "OutboxRouter");
         config.put("transforms.outbox.table.field.event.timestamp", createdAtPublished ? "created_at" : "");
         config.put("table.include.list", Pattern.quote(tableId().toString()));
-        config.put("database.user", role);
+        config.putAll(
+                Map.of("database.user", role, "snapshot.mode", "no_data", "publication.autocreate.mode", "disabled"));
         return Pipeline.of(config);
     }
 }

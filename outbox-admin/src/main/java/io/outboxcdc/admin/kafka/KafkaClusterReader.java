@@ -1,0 +1,114 @@
+package io.outboxcdc.admin.kafka;
+
+import io.outboxcdc.admin.kafka.KafkaCluster.Topic;
+import io.outboxcdc.admin.model.ConnectorSettings;
+import io.outboxcdc.admin.model.Pipeline;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.FeatureMetadata;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+
+/** Reads a {@link KafkaCluster}. Only listing topics is required: whatever else is refused is left out. */
+public final class KafkaClusterReader {
+
+    private static final String TIMEOUT_MILLIS = "20000";
+
+    private KafkaClusterReader() {}
+
+    /**
+     * Connects, reads the settings that affect the pipelines, and disconnects.
+     *
+     * @throws KafkaException if the client settings are invalid or the topics cannot be listed
+     */
+    public static KafkaCluster read(Map<?, ?> client, List<Pipeline> pipelines) throws InterruptedException {
+        Properties properties = new Properties();
+        properties.putAll(client);
+        properties.setProperty(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+        properties.setProperty(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+        Admin admin = Admin.create(properties);
+        try {
+            Set<String> names = admin.listTopics().names().get();
+            Collection<Node> brokers = answer(admin.describeCluster().nodes()).orElse(List.of());
+            Optional<FeatureMetadata> features = answer(admin.describeFeatures().featureMetadata());
+            List<String> written = names.stream()
+                    .filter(name -> pipelines.stream().anyMatch(pipeline -> pipeline.writes(name)))
+                    .toList();
+            List<String> broker = brokers.stream().limit(1).map(Node::idString).toList();
+            return new KafkaCluster(
+                    brokers.size(),
+                    features.map(all -> all.supportedFeatures().get("metadata.version"))
+                            .map(range -> (int) range.maxVersion())
+                            .orElse(0),
+                    features.map(all -> all.finalizedFeatures().get("transaction.version"))
+                            .map(range -> (int) range.maxVersionLevel())
+                            .orElse(0),
+                    new ConnectorSettings(settings(admin, ConfigResource.Type.BROKER, broker).values().stream()
+                            .findFirst()
+                            .orElse(Map.of())),
+                    names,
+                    topics(admin, written));
+        } catch (ExecutionException e) {
+            throw new KafkaException(e.getMessage(), e);
+        } finally {
+            admin.close(Duration.ZERO);
+        }
+    }
+
+    private static Map<String, Topic> topics(Admin admin, List<String> names) throws InterruptedException {
+        Map<String, Map<String, String>> settings = settings(admin, ConfigResource.Type.TOPIC, names);
+        Map<String, Topic> topics = new TreeMap<>();
+        for (KafkaFuture<TopicDescription> described :
+                admin.describeTopics(names).topicNameValues().values()) {
+            answer(described).ifPresent(topic -> {
+                int replicas = topic.partitions().stream()
+                        .mapToInt(partition -> partition.replicas().size())
+                        .min()
+                        .orElse(0);
+                ConnectorSettings config = new ConnectorSettings(settings.getOrDefault(topic.name(), Map.of()));
+                topics.put(topic.name(), new Topic(topic.partitions().size(), replicas, config));
+            });
+        }
+        return topics;
+    }
+
+    private static Map<String, Map<String, String>> settings(Admin admin, ConfigResource.Type type, List<String> names)
+            throws InterruptedException {
+        List<ConfigResource> resources =
+                names.stream().map(name -> new ConfigResource(type, name)).toList();
+        Map<String, Map<String, String>> all = new HashMap<>();
+        for (Map.Entry<ConfigResource, KafkaFuture<Config>> resource :
+                admin.describeConfigs(resources).values().entrySet()) {
+            Map<String, String> values = new HashMap<>();
+            answer(resource.getValue()).stream()
+                    .flatMap(config -> config.entries().stream())
+                    .filter(entry -> entry.value() != null)
+                    .forEach(entry -> values.put(entry.name(), entry.value()));
+            all.put(resource.getKey().name(), values);
+        }
+        return all;
+    }
+
+    private static <T> Optional<T> answer(KafkaFuture<T> request) throws InterruptedException {
+        try {
+            return Optional.of(request.get());
+        } catch (ExecutionException refused) {
+            return Optional.empty();
+        }
+    }
+}
