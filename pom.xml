@@ -28,6 +28,8 @@
     <module>smt-outbox-router</module>
     <module>outbox-sql</module>
     <module>outbox-client</module>
+    <module>outbox-spring-boot-starter</module>
+    <module>outbox-spring-boot-test</module>
     <module>service</module>
     <module>outbox-admin</module>
     <module>dev/local-broker</module>
@@ -39,6 +41,7 @@
     <module>dev/debezium-router-tests</module>
     <module>dev/plugin-sbom</module>
     <module>dist</module>
+    <module>dev/spring-boot-tests</module>
     <module>integration-tests</module>
   </modules>
 
@@ -84,6 +87,10 @@
     <!-- Client. UUIDv7 (RFC 9562) is a standard to take from a library, and the JDK has none before 26. -->
     <java-uuid-generator.version>5.2.0</java-uuid-generator.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
+    <jackson3.version>3.1.8</jackson3.version>
+    <!-- What the starter compiles against. dev/spring-boot3-tests runs the same jar on Spring Boot 3.5. -->
+    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.framework.version>7.1.0</spring-boot.framework.version>
 
     <!-- Tests. -->
     <junit.version>6.1.3</junit.version>
@@ -872,6 +879,9 @@
     </profile>
     <profile>
       <id>full</id>
+      <modules>
+        <module>dev/spring-boot3-tests</module>
+      </modules>
       <properties>
         <it.excluded.groups>benchmark | docker | (faults &amp; !also-faults)</it.excluded.groups>
         <postgres.versions>14,15,16,17,18</postgres.versions>

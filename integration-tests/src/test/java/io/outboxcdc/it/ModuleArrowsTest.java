@@ -88,7 +88,7 @@ class ModuleArrowsTest {
                                 "java..",
                                 "com.fasterxml.uuid..",
                                 "org.jspecify.annotations..")
-                        .or(resideInAnyPackage("com.fasterxml.jackson..", "io.opentelemetry..")))
+                        .or(resideInAnyPackage("com.fasterxml.jackson..", "tools.jackson..", "io.opentelemetry..")))
                 .because("it goes into every application that writes");
 
         rule.check(OURS);
@@ -102,9 +102,12 @@ class ModuleArrowsTest {
                 .and()
                 .doNotHaveSimpleName("JacksonJson")
                 .and()
+                .doNotHaveSimpleName("Jackson3Json")
+                .and()
                 .doNotHaveSimpleName("OpenTelemetryTraceContext")
                 .should()
-                .dependOnClassesThat(resideInAnyPackage("com.fasterxml.jackson..", "io.opentelemetry.."))
+                .dependOnClassesThat(
+                        resideInAnyPackage("com.fasterxml.jackson..", "tools.jackson..", "io.opentelemetry.."))
                 .because("any other class must load when they are not there");
 
         rule.check(OURS);

@@ -55,6 +55,12 @@ final class InboxProcessor {
         this.failedLanes = new Rota((connection, after, most) -> due.lockFailed(connection, most));
     }
 
+    /** For handlers with transaction-scoped state, such as a JPA persistence context. Call it before the first round. */
+    void limitToOneMessagePerTransaction() {
+        newLanes.limitTo(1);
+        failedLanes.limitTo(1);
+    }
+
     /**
      * Works on what is due. Lanes that have failed have turns apart, else a few whose handlers fail slowly would take the time of
      * all others.

@@ -76,6 +76,18 @@ final class Intake {
         }
     }
 
+    /** As {@link #take}, but a failing handler is not run again to find out which message failed. */
+    void takeOne(InboxMessage message) throws SQLException {
+        try {
+            takeAlone(message);
+        } catch (SQLException e) {
+            if (!StorableIds.isUntranslatable(e)) {
+                throw e;
+            }
+            takeAlone(StorableIds.in(dataSource, List.of(message)).get(0));
+        }
+    }
+
     private boolean takeStorable(List<InboxMessage> messages) throws SQLException {
         if (oneOfMany != null) {
             return takeOneByOne(messages, oneOfMany);
@@ -100,12 +112,6 @@ final class Intake {
                 storeFailed(message, failure);
                 return true;
             }
-            Unnoted before = unnoted;
-            if (before != null && before.isOf(message)) {
-                storeFailed(message, before.failure());
-                stored = true;
-                continue;
-            }
             stored |= takeAlone(message);
             if (!Objects.equals(attempt.interrupted(), interrupted)) {
                 return stored;
@@ -124,6 +130,11 @@ final class Intake {
     }
 
     private boolean takeAlone(InboxMessage message) throws SQLException {
+        Unnoted before = unnoted;
+        if (before != null && before.isOf(message)) {
+            storeFailed(message, before.failure());
+            return true;
+        }
         try {
             return takeTogether(List.of(message));
         } catch (HandlerFailure failure) {

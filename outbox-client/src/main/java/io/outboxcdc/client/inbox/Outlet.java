@@ -7,6 +7,8 @@ import java.util.concurrent.Future;
 /** The way out for messages that are given up, when there is one. */
 final class Outlet implements AutoCloseable {
 
+    static final Outlet NONE = new Outlet(Optional.empty());
+
     private final Optional<KafkaDeadLetters> letters;
 
     private Outlet(Optional<KafkaDeadLetters> letters) {

@@ -27,6 +27,8 @@ final class Rota {
     /** Few while handlers are slow: so they leave lanes to the other workers. */
     private volatile int fitting = 1;
 
+    private volatile int maxMessages = MOST_MESSAGES;
+
     private volatile UUID lastLane = DueLanes.BEFORE_ALL;
 
     /** When the next look may begin, so that long ones that find nothing leave most of the time to other lanes. */
@@ -56,6 +58,10 @@ final class Rota {
      */
     record Turn(UUID after, int most) {}
 
+    void limitTo(int messages) {
+        maxMessages = messages;
+    }
+
     Turn next() {
         return new Turn(lastLane, fitting);
     }
@@ -76,7 +82,7 @@ final class Rota {
     /** Says how a turn went, so that the next one fits and begins behind its last lane. */
     void ended(UUID lane, int messages, long nanos) {
         long each = Math.max(1, nanos / messages);
-        fitting = (int) Math.max(1, Math.min(MOST_MESSAGES, TURN_NANOS / each));
+        fitting = (int) Math.max(1, Math.min(maxMessages, TURN_NANOS / each));
         lastLane = lane;
     }
 }

@@ -88,6 +88,10 @@ public final class OutboxBuilder {
     }
 
     private static JsonWriter defaultJson() {
-        return JacksonJson.isPresent() ? new JacksonJson() : NO_JSON;
+        // Jackson 2 first: adding Jackson 3 to an application must not change its payloads.
+        if (JacksonJson.isPresent()) {
+            return new JacksonJson();
+        }
+        return ClassPresence.of("tools.jackson.databind.json.JsonMapper") ? new Jackson3Json() : NO_JSON;
     }
 }

@@ -1,0 +1,23 @@
+package io.outboxcdc.boot;
+
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+
+/** An application with no outbox configuration of its own. */
+@SpringBootConfiguration
+@EnableAutoConfiguration
+class Application {
+
+    static final String WITHOUT_JPA =
+            "spring.autoconfigure.exclude=org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration,"
+                    + "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration";
+
+    static SpringApplicationBuilder on(String url, String... properties) {
+        return new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .properties("spring.datasource.url=" + url)
+                .properties(properties);
+    }
+}

@@ -1,0 +1,55 @@
+package io.outboxcdc.boot;
+
+import io.outboxcdc.client.outbox.OutboxEvent;
+import io.outboxcdc.spring.test.WrittenEvent;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.annotation.Transactional;
+
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+@SpringBootTest(properties = {Application.WITHOUT_JPA, "outbox.name=billing", "outbox.table=billing.events"})
+class JdbcPublisherIT extends PublisherContract {
+
+    @Test
+    @Transactional
+    void writesABatchInOrderToTheConfiguredTable(@Autowired JdbcTemplate jdbc) {
+        OutboxEvent event = OutboxEvent.of("parcel", "batch").withPayloadText("{}");
+
+        List<UUID> ids = outbox.publishAll(List.of(event, event, event));
+
+        assertThat(transaction.getTransactionManager()).isInstanceOf(DataSourceTransactionManager.class);
+        assertThat(events.all()).extracting(WrittenEvent::id).isEqualTo(ids);
+        assertThat(jdbc.queryForList("SELECT id FROM billing.events", UUID.class))
+                .containsAll(ids);
+    }
+
+    @Test
+    @Transactional
+    void assertionsFailOnAnyDifference() {
+        outbox.publish(OutboxEvent.of("parcel", "1")
+                .withEventType("Sent")
+                .withPayload(Map.of("a", 1, "b", 2))
+                .withHeader("tenant", 7));
+
+        var sent = events.assertOne("Sent").hasHeader("tenant", 7).hasPayloadContaining("{a: 1}");
+
+        assertThat(List.<Runnable>of(
+                        events::assertNone,
+                        () -> events.assertOne("Lost"),
+                        () -> sent.hasAggregate("parcel", 2),
+                        () -> sent.hasAggregate("order", 1),
+                        () -> sent.hasHeader("tenant", 8),
+                        () -> sent.hasPayload("{a: 1}"),
+                        () -> sent.hasPayloadContaining("{a: 2}")))
+                .allSatisfy(assertion -> assertThatThrownBy(assertion::run).isInstanceOf(AssertionError.class));
+    }
+}

@@ -1,0 +1,41 @@
+package io.outboxcdc.boot;
+
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** One server with the default wal_level for the whole JVM, which stops it on exit. */
+final class Postgres {
+
+    private static final EmbeddedPostgres SERVER = start("replica");
+    private static final AtomicInteger DATABASES = new AtomicInteger();
+
+    private Postgres() {}
+
+    static EmbeddedPostgres start(String walLevel) {
+        try {
+            return EmbeddedPostgres.builder()
+                    .setServerConfig("wal_level", walLevel)
+                    .setPGStartupWait(Duration.ofMinutes(2))
+                    .start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static String newDatabase() {
+        String name = "app" + DATABASES.incrementAndGet();
+        jdbc(SERVER.getJdbcUrl("postgres", "postgres")).execute("CREATE DATABASE " + name);
+        return SERVER.getJdbcUrl("postgres", name);
+    }
+
+    /** Independent of the application's pool and transactions. */
+    static JdbcTemplate jdbc(String url) {
+        return new JdbcTemplate(new DriverManagerDataSource(url));
+    }
+}

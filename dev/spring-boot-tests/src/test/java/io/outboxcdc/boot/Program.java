@@ -1,0 +1,60 @@
+package io.outboxcdc.boot;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** A child process whose output goes to a file. */
+public record Program(Process process, Path log) implements AutoCloseable {
+
+    public static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    public static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    public static Program start(Path folder, Map<String, String> environment, String... command) throws IOException {
+        Path log = Files.createTempFile(folder, "output", ".log");
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+        builder.environment().putAll(environment);
+        return new Program(builder.start(), log);
+    }
+
+    public String output() throws IOException {
+        return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+    }
+
+    public void assertSucceeds() throws IOException, InterruptedException {
+        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .as("%s", output())
+                .isTrue();
+        assertThat(process.exitValue()).as("%s", output()).isZero();
+    }
+
+    /** Waits for output that matches, and returns its first group. */
+    public String awaitOutput(String regex) throws IOException {
+        Pattern pattern = Pattern.compile(regex);
+        await().atMost(PATIENCE)
+                .failFast(() -> assertThat(process.isAlive()).as("%s", output()).isTrue())
+                .untilAsserted(() -> assertThat(output()).containsPattern(pattern));
+        return pattern.matcher(output()).results().findFirst().orElseThrow().group(1);
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        process.destroy();
+        if (!process.waitFor(1, TimeUnit.MINUTES)) {
+            process.destroyForcibly().waitFor();
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.outboxcdc.boot;
+
+import io.outboxcdc.spring.OutboxAutoConfiguration;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class SqlInstallationIT {
+
+    @Test
+    void leavesFlywayAndThePooledSessionAlone() {
+        String url = Postgres.newDatabase();
+        try (var context = Application.on(
+                        url,
+                        Application.WITHOUT_JPA,
+                        "outbox.sql.init=without-slot",
+                        "outbox.sql.settings.payload_type=text",
+                        "spring.flyway.default-schema=orders",
+                        "spring.flyway.url=" + url,
+                        "spring.flyway.user=postgres",
+                        "spring.datasource.hikari.schema=orders",
+                        "spring.datasource.hikari.maximum-pool-size=1")
+                .run()) {
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+
+            assertThat(jdbc.queryForObject("SHOW search_path", String.class)).isEqualTo("orders");
+            assertThat(context.getBean(Flyway.class).info().current().getScript())
+                    .isEqualTo("V1__parcel.sql");
+            assertThat(jdbc.queryForObject("SELECT pg_typeof((NULL::public.outbox).payload)::text", String.class))
+                    .isEqualTo("text");
+            assertThat(jdbc.queryForList("SELECT 1 FROM pg_locks WHERE locktype = 'advisory'"))
+                    .isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"never,", "inbox,inbox inbox_message"})
+    void installsOnlyWhatIsAskedFor(String mode, String tables) {
+        String url = Postgres.newDatabase();
+
+        installing(url, mode).run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(Postgres.jdbc(url)
+                        .queryForObject(
+                                "SELECT string_agg(tablename, ' ' ORDER BY tablename) FROM pg_tables WHERE schemaname = 'public'",
+                                String.class))
+                .isEqualTo(tables);
+    }
+
+    @Test
+    void doesNotStartWhenTheSlotCannotBeCreated() {
+        installing(Postgres.newDatabase(), "always")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("wal_level"));
+    }
+
+    @Test
+    @Tag("full")
+    void instancesThatStartTogetherCreateOneSlot() throws IOException {
+        try (EmbeddedPostgres server = Postgres.start("logical")) {
+            String url = server.getJdbcUrl("postgres", "postgres");
+            Runnable instance = () ->
+                    installing(url, "always").run(context -> assertThat(context).hasNotFailed());
+
+            Stream.generate(() -> CompletableFuture.runAsync(instance, task -> new Thread(task).start()))
+                    .limit(3)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+
+            assertThat(Postgres.jdbc(url).queryForList("SELECT slot_name FROM pg_replication_slots", String.class))
+                    .containsExactly("outbox");
+        }
+    }
+
+    private static ApplicationContextRunner installing(String url, String mode) {
+        return new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(OutboxAutoConfiguration.class))
+                .withBean(DataSource.class, () -> new DriverManagerDataSource(url))
+                .withPropertyValues("outbox.sql.init=" + mode);
+    }
+}

@@ -1,0 +1,133 @@
+package io.outboxcdc.boot.example;
+
+import io.outboxcdc.boot.Program;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.util.FileSystemUtils;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Builds a copy of the example outside the checkout, and runs it against {@code outboxctl up}. */
+@Tag("full")
+class OrdersExampleIT {
+
+    private static final Path HOME = Path.of("../..").toAbsolutePath().normalize();
+
+    /** Blocks the listener between its effect and its commit while the test holds the lock. */
+    private static final String GATE = """
+            CREATE FUNCTION orders.gate() RETURNS trigger LANGUAGE plpgsql
+                AS 'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END';
+            CREATE TRIGGER gate AFTER INSERT ON orders.shipment
+                FOR EACH ROW WHEN (NEW.order_id = 2) EXECUTE FUNCTION orders.gate();
+            SELECT pg_advisory_lock(1)""";
+
+    @TempDir
+    static Path copy;
+
+    @BeforeAll
+    static void build() throws Exception {
+        for (String part : List.of("pom.xml", "src")) {
+            FileSystemUtils.copyRecursively(
+                    HOME.resolve("examples/spring-boot-orders").resolve(part), copy.resolve(part));
+        }
+        try (Program maven = Program.start(
+                copy,
+                Map.of(),
+                System.getProperty("maven.home") + "/bin/mvn",
+                "-B",
+                "-ntp",
+                "-Dmaven.repo.local=" + System.getProperty("maven.repo.local"),
+                "verify")) {
+            maven.assertSucceeds();
+            assertThat(maven.output()).containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0");
+        }
+    }
+
+    @Test
+    void keepsTheTraceAndShipsEachOrderOnceAcrossAKill() throws Exception {
+        try (Program pipeline =
+                Program.start(copy, Map.of(), HOME.resolve("outboxctl").toString(), "up")) {
+            String url = pipeline.awaitOutput("JDBC_URL='(.*)'");
+            Map<String, String> environment = Map.of(
+                    "JDBC_URL",
+                    url,
+                    "KAFKA_BOOTSTRAP_SERVERS",
+                    pipeline.awaitOutput("KAFKA_BOOTSTRAP_SERVERS=(.*)\\n"));
+            JdbcTemplate database = new JdbcTemplate(new DriverManagerDataSource(url));
+
+            try (Program first = application(environment);
+                    Connection gate = DriverManager.getConnection(url);
+                    Statement statement = gate.createStatement()) {
+                String port = first.awaitOutput("Tomcat started on port (\\d+) ");
+                statement.execute(GATE);
+                order(port, 1);
+                assertShippedInItsTrace(first, 1);
+                order(port, 2);
+                order(port, 3);
+                await().atMost(Program.PATIENCE)
+                        .until(() -> !database.queryForList(
+                                        "SELECT 1 FROM pg_locks WHERE locktype = 'advisory' AND objid = 1 AND NOT granted")
+                                .isEmpty());
+                first.process().destroyForcibly().waitFor();
+            }
+            assertThat(shipped(database)).contains(1).doesNotContain(2);
+
+            try (Program second = application(environment)) {
+                assertShippedInItsTrace(second, 2);
+                await().atMost(Program.PATIENCE).until(() -> shipped(database).containsAll(List.of(2, 3)));
+            }
+            assertThat(shipped(database)).containsExactlyInAnyOrder(1, 2, 3);
+        }
+    }
+
+    /** Static membership lets the second process take over without waiting for the session timeout. */
+    private static Program application(Map<String, String> environment) throws IOException {
+        return Program.start(
+                copy,
+                environment,
+                Program.JAVA,
+                "-jar",
+                "target/orders.jar",
+                "--server.port=0",
+                "--spring.kafka.consumer.properties.group.instance.id=only");
+    }
+
+    private static void order(String port, int number) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/orders"))
+                .header("Content-Type", "application/json")
+                .header("traceparent", "00-" + traceId(number) + "-00f067aa0ba902b7-01")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"item\": \"book\", \"quantity\": 2}"))
+                .build();
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
+    }
+
+    private static void assertShippedInItsTrace(Program application, int number) throws IOException {
+        assertThat(application.awaitOutput("(?m)^(.*)Shipping order " + number)).contains(traceId(number));
+    }
+
+    private static String traceId(int number) {
+        return "4bf92f3577b34da6a3ce929d0e0e473" + number;
+    }
+
+    private static List<Integer> shipped(JdbcTemplate database) {
+        return database.queryForList("SELECT order_id FROM orders.shipment", Integer.class);
+    }
+}

@@ -1,0 +1,1 @@
+CREATE TABLE parcel (label text NOT NULL CHECK (label <> 'rejected'), seq serial);

@@ -1,0 +1,3 @@
+package com.example.orders;
+
+record OrderPlaced(long orderId, String item, int quantity) {}

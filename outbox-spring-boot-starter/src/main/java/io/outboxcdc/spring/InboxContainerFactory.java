@@ -1,0 +1,123 @@
+package io.outboxcdc.spring;
+
+import io.outboxcdc.client.inbox.InboxReceiver;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.kafka.KafkaException;
+import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
+import org.springframework.kafka.config.KafkaListenerEndpoint;
+import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
+import org.springframework.kafka.listener.AcknowledgingConsumerAwareMessageListener;
+import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
+import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.DefaultErrorHandler;
+import org.springframework.kafka.listener.adapter.AbstractDelegatingMessageListenerAdapter;
+import org.springframework.kafka.support.Acknowledgment;
+import org.springframework.util.StringUtils;
+import org.springframework.util.backoff.ExponentialBackOff;
+
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+
+/** Creates listener containers that pass each record through the inbox before its offset is committed. */
+final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactory<byte[], byte[]> {
+
+    private static final long MAX_BACKOFF_MILLIS = 10_000;
+
+    private final ConsumerFactory<byte[], byte[]> applicationConsumers;
+    private final Map<String, Object> config;
+    private final InboxGroups groups;
+
+    @SuppressWarnings("unchecked") // Its listeners and post-processors do not depend on the record types.
+    InboxContainerFactory(ConsumerFactory<?, ?> consumers, InboxGroups groups) {
+        this.applicationConsumers = (ConsumerFactory<byte[], byte[]>) consumers;
+        this.groups = groups;
+        this.config = new HashMap<>(consumers.getConfigurationProperties());
+        config.putAll(ListenerRules.REQUIRED);
+        config.putIfAbsent(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        ConsumerFactory<byte[], byte[]> raw =
+                new DefaultKafkaConsumerFactory<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        applicationConsumers.getListeners().forEach(raw::addListener);
+        applicationConsumers.getPostProcessors().forEach(raw::addPostProcessor);
+        setConsumerFactory(raw);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // Every record listener that an endpoint creates has this type.
+    public ConcurrentMessageListenerContainer<byte[], byte[]> createListenerContainer(KafkaListenerEndpoint endpoint) {
+        Map<String, Object> effective = configOf(endpoint);
+        ListenerRules.check(endpoint, effective);
+        ConcurrentMessageListenerContainer<byte[], byte[]> container = super.createListenerContainer(endpoint);
+        ContainerProperties properties = container.getContainerProperties();
+        var listener = (AcknowledgingConsumerAwareMessageListener<Object, Object>)
+                Objects.requireNonNull(properties.getMessageListener());
+        InboxReceiver receiver = groups.register(
+                String.valueOf(effective.get(ConsumerConfig.GROUP_ID_CONFIG)),
+                new InboxEndpoint(container, listener, new RecordDecoder(applicationConsumers, effective)));
+        properties.setMessageListener(new Receiving(listener, receiver));
+        container.setCommonErrorHandler(neverSkipping());
+        return container;
+    }
+
+    private Map<String, Object> configOf(KafkaListenerEndpoint endpoint) {
+        Map<String, Object> effective = new HashMap<>(config);
+        Properties overrides = endpoint.getConsumerProperties();
+        if (overrides != null) {
+            overrides.forEach((name, value) -> effective.put(name.toString(), value));
+        }
+        if (StringUtils.hasText(endpoint.getGroupId())) {
+            effective.put(ConsumerConfig.GROUP_ID_CONFIG, endpoint.getGroupId());
+        }
+        return effective;
+    }
+
+    /** Sees only records that the inbox could not store. Spring's default would skip them after ten attempts. */
+    private static DefaultErrorHandler neverSkipping() {
+        ExponentialBackOff backOff = new ExponentialBackOff(50, 1.5);
+        backOff.setMaxInterval(MAX_BACKOFF_MILLIS);
+        DefaultErrorHandler handler = new DefaultErrorHandler(
+                (record, failure) -> {
+                    throw new KafkaException("The inbox has not stored the record, so it cannot be skipped.", failure);
+                },
+                backOff);
+        handler.setClassifications(Map.of(), true);
+        return handler;
+    }
+
+    /** The superclass forwards the callbacks of ConsumerSeekAware. */
+    private static final class Receiving extends AbstractDelegatingMessageListenerAdapter<Object>
+            implements AcknowledgingConsumerAwareMessageListener<byte[], byte[]> {
+        private final InboxReceiver receiver;
+
+        Receiving(Object listener, InboxReceiver receiver) {
+            super(listener);
+            this.receiver = receiver;
+        }
+
+        @Override
+        public void onMessage(
+                ConsumerRecord<byte[], byte[]> record,
+                @Nullable Acknowledgment acknowledgment,
+                @Nullable Consumer<?, ?> consumer) {
+            try {
+                receiver.receive(record);
+            } catch (SQLException | RuntimeException e) {
+                // Spring logs nothing about the cause while it retries.
+                String problem = "The inbox cannot store " + record.topic() + "-" + record.partition() + "@"
+                        + record.offset() + " and will retry. " + InboxTask.describe(e);
+                logger.warn(problem);
+                throw new KafkaException(problem);
+            }
+            if (acknowledgment != null) {
+                acknowledgment.acknowledge();
+            }
+        }
+    }
+}

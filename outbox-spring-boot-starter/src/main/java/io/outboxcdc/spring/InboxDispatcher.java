@@ -1,0 +1,86 @@
+package io.outboxcdc.spring;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.outboxcdc.client.inbox.InboxMessage;
+import io.outboxcdc.client.inbox.MessageHandler;
+import org.springframework.kafka.support.KafkaUtils;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.Assert;
+
+import java.sql.Connection;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Calls the listener of one consumer group that subscribes to a message's topic, within the message's trace. */
+final class InboxDispatcher implements MessageHandler, AutoCloseable {
+
+    private final String group;
+    private final ObservationRegistry observations;
+    private final List<InboxEndpoint> endpoints = new CopyOnWriteArrayList<>();
+
+    InboxDispatcher(String group, ObservationRegistry observations) {
+        this.group = group;
+        this.observations = observations;
+    }
+
+    void add(InboxEndpoint endpoint) {
+        Assert.state(
+                endpoints.stream().allMatch(other -> Collections.disjoint(other.topics(), endpoint.topics())),
+                () -> "Two listeners of group '" + group + "' share a topic of " + endpoint.topics()
+                        + ", so each would miss messages. Give each its own groupId.");
+        endpoints.add(endpoint);
+    }
+
+    boolean isActive() {
+        return endpoints.stream().anyMatch(InboxEndpoint::isActive);
+    }
+
+    @Override
+    public void handle(Connection connection, InboxMessage message) throws Exception {
+        InboxEndpoint endpoint = endpoints.stream()
+                .filter(each -> each.subscribesTo(message))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "No listener of group '" + group + "' subscribes to " + message.topic() + "."));
+        // The source of the GROUP_ID header, which the container sets on its own threads only.
+        KafkaUtils.setConsumerGroupId(group);
+        Observation observation = observe(message);
+        Observation.Scope scope = observation.openScope();
+        try {
+            endpoint.invoke(message);
+        } catch (Exception e) {
+            observation.error(e);
+            throw e;
+        } finally {
+            // Ends with the transaction, so events published while it commits stay in the trace.
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    scope.close();
+                    observation.stop();
+                }
+            });
+        }
+    }
+
+    private Observation observe(InboxMessage message) {
+        ReceiverContext<InboxMessage> context =
+                new ReceiverContext<>((carrier, name) -> carrier.header(name).orElse(null));
+        context.setCarrier(message);
+        return Observation.createNotStarted("outbox.inbox.process", () -> context, observations)
+                .contextualName(message.topic() + " process")
+                .lowCardinalityKeyValue("consumer", group)
+                .lowCardinalityKeyValue("topic", message.topic())
+                .highCardinalityKeyValue("messaging.message.id", message.id())
+                .start();
+    }
+
+    @Override
+    public void close() {
+        endpoints.forEach(endpoint -> endpoint.decoder().close());
+    }
+}

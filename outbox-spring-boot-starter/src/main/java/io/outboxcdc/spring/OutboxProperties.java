@@ -1,0 +1,128 @@
+package io.outboxcdc.spring;
+
+import io.outboxcdc.client.inbox.RetryPolicy;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.Assert;
+import org.springframework.util.unit.DataSize;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+
+/**
+ * The {@code outbox.*} properties.
+ *
+ * @param name Name of the pipeline, from which the names of its roles, slot and publication derive.
+ * @param table Outbox table, as schema.table.
+ * @param maxRecordSize Largest event that may be published. Match the router's max.record.bytes.
+ * @param sql Installation of the bundled SQL.
+ * @param inbox Listeners that use the inbox.
+ */
+@ConfigurationProperties("outbox")
+public record OutboxProperties(
+        @DefaultValue("outbox") String name,
+        @DefaultValue("public.outbox") String table,
+        @DefaultValue("1000000B") DataSize maxRecordSize,
+        @DefaultValue Sql sql,
+        @DefaultValue Inbox inbox) {
+
+    public OutboxProperties {
+        Assert.isTrue(
+                maxRecordSize.toBytes() > 0 && maxRecordSize.toBytes() <= Integer.MAX_VALUE,
+                "outbox.max-record-size must be positive and less than 2GB.");
+    }
+
+    /** What to install at startup. */
+    public enum Init {
+        /** Nothing. */
+        NEVER,
+        /** Roles, outbox, publication, replication slot and inbox. */
+        ALWAYS,
+        /** Only the inbox, for a service that does not publish. */
+        INBOX,
+        /** Outbox and inbox without a slot, for tests. The connector never sees events written without a slot. */
+        WITHOUT_SLOT
+    }
+
+    /**
+     * Installation of the bundled SQL.
+     *
+     * @param init What to install at startup, after Flyway or Liquibase.
+     * @param settings Settings of the scripts without their prefix, such as partition_by=day.
+     */
+    public record Sql(
+            @DefaultValue("never") Init init, @DefaultValue Map<String, String> settings) {}
+
+    /**
+     * Listeners that use the inbox.
+     *
+     * @param table Inbox table, as schema.table.
+     * @param metricsInterval How often stored messages are counted for the gauges.
+     * @param retry Retries of failed messages.
+     * @param retention Deletion of old claims.
+     */
+    public record Inbox(
+            @DefaultValue("public.inbox") String table,
+            @DefaultValue("15s") Duration metricsInterval,
+            @DefaultValue Retry retry,
+            @DefaultValue Retention retention) {
+        public Inbox {
+            requirePositive("metrics-interval", metricsInterval);
+        }
+    }
+
+    /**
+     * Retries of failed messages.
+     *
+     * @param initialDelay Delay before the first retry. It doubles with each attempt.
+     * @param maxDelay Longest delay between attempts.
+     * @param maxAttempts Number of attempts after which a message is parked. Unlimited if not set.
+     */
+    public record Retry(
+            @DefaultValue("1s") Duration initialDelay,
+            @DefaultValue("5m") Duration maxDelay,
+            @Nullable Integer maxAttempts) {
+        public Retry {
+            requirePositive("retry.initial-delay", initialDelay);
+            Assert.isTrue(
+                    maxDelay.compareTo(initialDelay) >= 0,
+                    "outbox.inbox.retry.max-delay must not be less than initial-delay.");
+            Assert.isTrue(
+                    maxAttempts == null || maxAttempts > 0,
+                    "outbox.inbox.retry.max-attempts must be positive. Remove it for unlimited attempts.");
+        }
+
+        RetryPolicy policy() {
+            RetryPolicy policy = RetryPolicy.forever().withDelays(initialDelay, maxDelay);
+            return maxAttempts == null ? policy : policy.parkAfter(maxAttempts);
+        }
+    }
+
+    /**
+     * Deletion of old claims.
+     *
+     * @param enabled Whether this application deletes old claims. Needs membership in the inbox's owner role.
+     * @param window How long duplicates are recognized, in days if no unit is given. Must exceed the topics' retention.
+     * @param interval How often old claims are deleted.
+     */
+    public record Retention(
+            @DefaultValue("true") boolean enabled,
+
+            @DefaultValue("30d") @DurationUnit(ChronoUnit.DAYS)
+            Duration window,
+
+            @DefaultValue("1h") Duration interval) {
+        public Retention {
+            requirePositive("retention.window", window);
+            requirePositive("retention.interval", interval);
+        }
+    }
+
+    private static void requirePositive(String property, Duration value) {
+        Assert.isTrue(
+                value.toMillis() > 0, () -> "outbox.inbox." + property + " must be positive, but is " + value + ".");
+    }
+}

@@ -1,0 +1,87 @@
+package io.outboxcdc.spring;
+
+import io.outboxcdc.client.inbox.InboxMessage;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Applies the application's deserializers after the claim, so that an unreadable record is stored like any other failure. */
+final class RecordDecoder implements AutoCloseable {
+
+    /** ErrorHandlingDeserializer returns null and adds a header with this prefix, which would pass for a tombstone. */
+    private static final String FAILURE_HEADER = "springDeserializerException";
+
+    private final Deserializer<?> keys;
+    private final Deserializer<?> values;
+    private final List<Deserializer<?>> owned = new ArrayList<>();
+
+    RecordDecoder(ConsumerFactory<?, ?> consumers, Map<String, Object> config) {
+        this.keys = configured(consumers.getKeyDeserializer(), config, true);
+        this.values = configured(consumers.getValueDeserializer(), config, false);
+    }
+
+    private Deserializer<?> configured(@Nullable Deserializer<?> given, Map<String, Object> config, boolean isKey) {
+        Deserializer<?> deserializer = given;
+        if (deserializer == null) {
+            Object setting = config.getOrDefault(
+                    isKey
+                            ? ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG
+                            : ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG,
+                    StringDeserializer.class);
+            Class<?> type = setting instanceof Class<?> loaded
+                    ? loaded
+                    : ClassUtils.resolveClassName(setting.toString().trim(), null);
+            deserializer = (Deserializer<?>) BeanUtils.instantiateClass(type);
+            owned.add(deserializer);
+        }
+        deserializer.configure(config, isKey);
+        return deserializer;
+    }
+
+    /** Synchronized because deserializers need not be thread-safe. */
+    synchronized ConsumerRecord<Object, Object> decode(InboxMessage message) {
+        Headers headers = new RecordHeaders();
+        message.headers().stream()
+                .filter(header -> !header.name().startsWith(FAILURE_HEADER))
+                .forEach(header -> headers.add(header.name(), header.value()));
+        Object key = message.key() == null ? null : keys.deserialize(message.topic(), headers, message.key());
+        Object value = message.value() == null ? null : values.deserialize(message.topic(), headers, message.value());
+        headers.forEach(header -> Assert.isTrue(
+                !header.key().startsWith(FAILURE_HEADER), () -> "Cannot deserialize the record at " + message.place()));
+        return new ConsumerRecord<>(
+                message.topic(),
+                message.partition(),
+                message.offset(),
+                message.time().toEpochMilli(),
+                TimestampType.CREATE_TIME,
+                size(message.key()),
+                size(message.value()),
+                key,
+                value,
+                headers,
+                Optional.empty());
+    }
+
+    private static int size(byte @Nullable [] bytes) {
+        return bytes == null ? ConsumerRecord.NULL_SIZE : bytes.length;
+    }
+
+    @Override
+    public synchronized void close() {
+        owned.forEach(Deserializer::close);
+    }
+}

@@ -1,0 +1,25 @@
+package io.outboxcdc.spring;
+
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+import org.springframework.kafka.support.SimpleKafkaHeaderMapper;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+
+/** The router writes headers as text. Left as bytes, Spring would read "1234" as a binary int and could not read a UUID. */
+final class TextHeaderMapper extends SimpleKafkaHeaderMapper {
+
+    @Override
+    public void toHeaders(Headers source, Map<String, Object> target) {
+        for (Header header : source) {
+            byte[] bytes = header.value();
+            if (bytes != null) {
+                String text = new String(bytes, StandardCharsets.UTF_8);
+                boolean isText = text.indexOf('\0') < 0 && Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8));
+                target.put(header.key(), isText ? text : bytes);
+            }
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.outboxcdc.spring;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.WeakHashMap;
+import javax.sql.DataSource;
+
+/**
+ * Knows whether a write on the current connection will still be committed. Spring's own flags do not tell: they report
+ * an active transaction during after-commit callbacks, and during a transaction on another resource.
+ */
+final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
+
+    private enum State {
+        WRITABLE,
+        READ_ONLY,
+        COMPLETED
+    }
+
+    /** A transaction manager creates one holder per transaction, and holders compare by identity. */
+    private static final Map<ConnectionHolder, State> STATES = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** Returns the connection of the current transaction on {@code dataSource}. */
+    static Connection requireWritable(DataSource dataSource) {
+        DataSource key = dataSource instanceof TransactionAwareDataSourceProxy proxy
+                ? Objects.requireNonNull(proxy.getTargetDataSource())
+                : dataSource;
+        if (TransactionSynchronizationManager.getResource(key) instanceof ConnectionHolder holder) {
+            State state = STATES.get(holder);
+            if (state != null) {
+                return switch (state) {
+                    case WRITABLE -> holder.getConnection();
+                    case READ_ONLY ->
+                        throw new IllegalTransactionStateException(
+                                "Cannot publish in a read-only transaction. Remove readOnly from the outermost @Transactional.");
+                    case COMPLETED ->
+                        throw new IllegalTransactionStateException(
+                                "Cannot publish: the transaction has already completed. Publish from the @Transactional"
+                                        + " method or from a BEFORE_COMMIT listener.");
+                };
+            }
+        }
+        throw new IllegalTransactionStateException(
+                "There is no transaction on the outbox's DataSource. Use"
+                        + " @Transactional or TransactionTemplate, with a JDBC or JPA transaction manager bean for that DataSource.");
+    }
+
+    /** Boot adds listener beans only to the transaction manager that it creates itself. */
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager) {
+            List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+            listeners.add(new Begin());
+            manager.setTransactionExecutionListeners(listeners);
+        }
+        return bean;
+    }
+
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
+
+    private static final class Begin implements TransactionExecutionListener {
+        @Override
+        public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (failure != null
+                    || !transaction.isNewTransaction()
+                    || !TransactionSynchronizationManager.isSynchronizationActive()) {
+                return;
+            }
+            State state = transaction.isReadOnly() ? State.READ_ONLY : State.WRITABLE;
+            for (Object resource :
+                    TransactionSynchronizationManager.getResourceMap().values()) {
+                // A known holder belongs to an enclosing transaction on another data source.
+                if (resource instanceof ConnectionHolder holder && STATES.putIfAbsent(holder, state) == null) {
+                    TransactionSynchronizationManager.registerSynchronization(new End(holder));
+                }
+            }
+        }
+    }
+
+    /** Runs before the application's callbacks. Not at beforeCompletion: JPA flushes later, and entity listeners may publish. */
+    private record End(ConnectionHolder holder) implements TransactionSynchronization, PriorityOrdered {
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void afterCommit() {
+            STATES.put(holder, State.COMPLETED);
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            STATES.put(holder, State.COMPLETED);
+        }
+    }
+}
