@@ -1,11 +1,10 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.cli.slot.Pgoutput;
 import io.outboxcdc.monitor.core.Lsn;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
@@ -32,16 +31,13 @@ final class LateCommits {
      */
     static long count(Connection connection, String slot, String publication, Lsn offset, Instant stored)
             throws SQLException {
-        try (Statement bound = connection.createStatement();
-                PreparedStatement query = connection.prepareStatement(COUNT)) {
+        try (Statement bound = connection.createStatement()) {
             bound.execute("SET statement_timeout = '20s'");
-            query.setString(1, slot);
-            query.setString(2, offset.toString());
-            query.setString(3, publication);
-            query.setObject(4, stored.atOffset(ZoneOffset.UTC));
-            try (ResultSet row = query.executeQuery()) {
-                row.next();
-                return row.getLong(1);
+            try {
+                Object[] parameters = {slot, offset.toString(), publication, stored.atOffset(ZoneOffset.UTC)};
+                return new Queries(connection)
+                        .list(COUNT, row -> row.getLong(1), parameters)
+                        .get(0);
             } catch (SQLException e) {
                 return 0;
             } finally {

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.Lsn;
-import io.outboxcdc.monitor.core.SettingRules;
 import io.outboxcdc.monitor.core.StoredOffset;
 
 import java.util.List;
@@ -92,7 +92,9 @@ public record Situation(Server server, Optional<Slot> slot, Optional<Reader> rea
                     slot(config),
                     Optional.ofNullable(config.get("database.dbname")).filter(name -> !name.contains("${")),
                     Optional.of(publication(config)),
-                    SettingRules.ofTransform(config, "message.prefix"),
+                    Pipeline.of(config).routers().stream()
+                            .flatMap(router -> router.messagePrefix().stream())
+                            .findFirst(),
                     offset);
         }
 

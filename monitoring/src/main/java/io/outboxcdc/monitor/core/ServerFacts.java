@@ -138,6 +138,15 @@ public record ServerFacts(
 
     /** The same, with what the standbys say. */
     public ServerFacts with(List<Standby> all) {
+        return with(all, publications);
+    }
+
+    /** The same, with the publications that the connectors read. */
+    public ServerFacts with(Map<String, PublicationFacts> read) {
+        return with(standbys, read);
+    }
+
+    private ServerFacts with(List<Standby> all, Map<String, PublicationFacts> read) {
         return new ServerFacts(
                 majorVersion,
                 systemIdentifier,
@@ -155,31 +164,6 @@ public record ServerFacts(
                 writers,
                 standbySlots,
                 all,
-                publications,
-                outboxes,
-                registered,
-                relay);
-    }
-
-    /** The same, with the publications that the connectors read. */
-    public ServerFacts with(Map<String, PublicationFacts> read) {
-        return new ServerFacts(
-                majorVersion,
-                systemIdentifier,
-                started,
-                timeline,
-                promotion,
-                inRecovery,
-                head,
-                flushed,
-                checkpoint,
-                settings,
-                wal,
-                slots,
-                holders,
-                writers,
-                standbySlots,
-                standbys,
                 read,
                 outboxes,
                 registered,

@@ -1,12 +1,11 @@
 package io.outboxcdc.monitor.read;
 
+import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.monitor.core.Reading;
 import io.outboxcdc.monitor.core.RelayFacts;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Optional;
 
 /** What waits for the polling relay, where {@code sql/65_polling.sql} was applied. */
@@ -20,31 +19,22 @@ final class RelayReading {
 
     /** Empty without the relay's tables. A failure costs this answer alone. */
     Optional<Reading<RelayFacts>> read() {
-        try (Statement statement = connection.createStatement()) {
-            int shards;
-            try (ResultSet row = statement.executeQuery(ServerSql.MAY_READ_RELAY)) {
-                row.next();
-                boolean may = row.getBoolean(1);
-                if (row.wasNull()) {
-                    return Optional.empty();
-                }
-                if (!may) {
-                    return Optional.of(Reading.unknown("the monitor's user may not read the relay's tables;"
-                            + " sql/65_polling.sql lets outbox_monitor"));
-                }
+        try {
+            Queries queries = new Queries(connection);
+            Optional<Boolean> readable = queries.first(ServerSql.MAY_READ_RELAY, row -> row.getBoolean(1));
+            if (!readable.orElse(false)) {
+                return readable.map(denied -> Reading.unknown(
+                        "the monitor's user may not read the relay's tables; apply sql/65_polling.sql"));
             }
-            try (ResultSet row = statement.executeQuery("SELECT count(*) FROM public.outbox_shard")) {
-                row.next();
-                shards = row.getInt(1);
-            }
-            try (ResultSet row = statement.executeQuery(ServerSql.relay(shards))) {
-                row.next();
-                return Optional.of(Reading.known(new RelayFacts(
-                        row.getLong("waiting"),
-                        Math.max(0, row.getDouble("oldest")),
-                        row.getInt("attempts"),
-                        row.getInt("instances"))));
-            }
+            int shards = queries.list("SELECT count(*) FROM public.outbox_shard", row -> row.getInt(1))
+                    .get(0);
+            return queries.first(
+                    ServerSql.relay(shards),
+                    row -> Reading.known(new RelayFacts(
+                            row.getLong("waiting"),
+                            Math.max(0, row.getDouble("oldest")),
+                            row.getInt("attempts"),
+                            row.getInt("instances"))));
         } catch (SQLException e) {
             return Optional.of(Reading.unknown(String.valueOf(e.getMessage())));
         }

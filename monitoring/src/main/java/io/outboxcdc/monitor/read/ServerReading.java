@@ -110,13 +110,8 @@ final class ServerReading {
     }
 
     private List<SlotRows.Row> slots() throws SQLException {
-        Object[] expected = target.slots().stream().map(ExpectedSlot::slot).toArray();
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.slots(version))) {
-            query.setArray(1, connection.createArrayOf("text", expected));
-            try (ResultSet rows = query.executeQuery()) {
-                return SlotRows.read(rows, replies);
-            }
-        }
+        Object expected = target.slots().stream().map(ExpectedSlot::slot).toArray(String[]::new);
+        return queries.list(ServerSql.slots(version), row -> SlotRows.read(row, replies), expected);
     }
 
     /** The logical slots of this database; one of the same name elsewhere is not the one that is expected. */

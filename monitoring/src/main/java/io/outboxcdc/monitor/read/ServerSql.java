@@ -9,9 +9,6 @@ final class ServerSql {
     static final int LEAST_VERSION = 14;
     private static final int DECODER_FILES_SINCE = 15;
 
-    private static final int CONFLICTING_SINCE = 16;
-    private static final int FAILOVER_SINCE = 17;
-
     /** The ends of the WAL; on a standby what has been replayed. */
     private static final String HEADS = """
             SELECT pg_is_in_recovery() AS in_recovery,
@@ -128,7 +125,7 @@ final class ServerSql {
     /** Only where the upkeep of {@code sql/} was applied. */
     static final String MAKE_AHEAD = "SELECT extract(epoch FROM make_ahead) FROM public.outbox_upkeep";
 
-    /** NULL without a polling relay. */
+    /** No row without a polling relay. */
     static final String MAY_READ_RELAY = mayRead("outbox_shard", "outbox_relay");
 
     /** In a transaction: its commit writes the message to disk, from where the slot reads it at once. */
@@ -142,12 +139,12 @@ final class ServerSql {
 
     private ServerSql() {}
 
-    /** Whether tables of the schema public may be read; NULL without them. */
+    /** Whether tables of the schema public may be read; No row without them. */
     private static String mayRead(String... tables) {
         return """
                 SELECT bool_and(has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'))
                 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-                WHERE n.nspname = 'public' AND c.relname IN ('%s')
+                WHERE n.nspname = 'public' AND c.relname IN ('%s') HAVING count(*) > 0
                 """.formatted(String.join("', '", tables));
     }
 
@@ -168,8 +165,9 @@ final class ServerSql {
                         AS unsent,
                     a.wait_event, d.spill_bytes, d.total_txns,
                     concat(extract(epoch FROM w.stats_reset), ' ', extract(epoch FROM d.stats_reset)) AS counted_since,
-                    %s AS spilled_on_disk, %s AS conflicting, %s AS invalidation_reason, %s AS failover
-                FROM pg_replication_slots s
+                    %s AS spilled_on_disk, j ->> 'conflicting' AS conflicting, j ->> 'invalidation_reason' AS invalidation_reason,
+                    j ->> 'failover' AS failover
+                FROM pg_replication_slots s CROSS JOIN to_jsonb(s) j
                 LEFT JOIN pg_stat_replication r ON r.pid = s.active_pid
                 LEFT JOIN pg_stat_activity a ON a.pid = s.active_pid
                 LEFT JOIN pg_stat_replication_slots d ON d.slot_name = s.slot_name
@@ -179,10 +177,7 @@ final class ServerSql {
                         version >= DECODER_FILES_SINCE
                                 ? "CASE WHEN s.slot_type = 'logical' AND s.slot_name = ANY (e.names) THEN (SELECT coalesce(sum(size), 0)"
                                         + " FROM pg_ls_replslotdir(s.slot_name) WHERE name LIKE 'xid-%') END"
-                                : "NULL::bigint",
-                        version >= CONFLICTING_SINCE ? "coalesce(s.conflicting, false)" : "false",
-                        version >= FAILOVER_SINCE ? "s.invalidation_reason" : "NULL::text",
-                        version >= FAILOVER_SINCE ? "s.failover" : "false");
+                                : "NULL::bigint");
     }
 
     /**

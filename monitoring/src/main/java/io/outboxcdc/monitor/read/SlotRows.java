@@ -8,8 +8,6 @@ import io.outboxcdc.monitor.core.SlotIdentity;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -21,12 +19,8 @@ final class SlotRows {
 
     private SlotRows() {}
 
-    static List<Row> read(ResultSet rows, Replies replies) throws SQLException {
-        List<Row> slots = new ArrayList<>();
-        while (rows.next()) {
-            slots.add(new Row(rows.getString("slot_type").equals("logical"), facts(rows, replies)));
-        }
-        return slots;
+    static Row read(ResultSet row, Replies replies) throws SQLException {
+        return new Row(row.getString("slot_type").equals("logical"), facts(row, replies));
     }
 
     private static SlotFacts facts(ResultSet row, Replies replies) throws SQLException {
