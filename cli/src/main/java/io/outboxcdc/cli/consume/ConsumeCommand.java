@@ -36,10 +36,9 @@ import java.util.concurrent.CompletionException;
 @Command(
         name = "consume",
         description = {
-            "Consumes the events of the demo through an inbox, until Ctrl-C: counts the orders of each customer in a table,"
-                    + " and prints the counts when they have changed.",
-            "Started again, it goes on where it was, also after a kill, and no event counts twice. The inbox"
-                    + " (sql/70_inbox.sql) and the schema outbox_demo_consumer are made where they are missing, and stay."
+            "Consumes the demo's events through an inbox until Ctrl-C, and prints the number of orders per customer.",
+            "After a restart or a kill it resumes without counting an event twice. Creates the inbox (sql/70_inbox.sql)"
+                    + " and the schema outbox_demo_consumer if they are missing."
         })
 public final class ConsumeCommand implements Callable<Integer> {
 
@@ -138,7 +137,7 @@ public final class ConsumeCommand implements Callable<Integer> {
         try (Connection connection = pool.getConnection()) {
             out.printf(
                     Locale.ROOT,
-                    "%tT  %d events handled, %d repeats left out; orders so far: %s%n",
+                    "%tT  %d events handled, %d duplicates skipped; orders so far: %s%n",
                     LocalTime.now(ZoneId.systemDefault()),
                     now.handled(),
                     now.repeats(),

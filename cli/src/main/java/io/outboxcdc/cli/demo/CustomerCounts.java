@@ -53,7 +53,7 @@ public final class CustomerCounts implements MessageHandler {
             OutboxSql.inFolder(scripts.get()).only(INBOX_SCRIPT).applyTo(connection);
         }
         if (!answer(connection, "SELECT has_table_privilege('public.inbox', 'INSERT')")) {
-            throw new SQLException("the user may not use the inbox. GRANT inbox_consumer TO it.");
+            throw new SQLException("the role has no access to the inbox. Grant it inbox_consumer.");
         }
         try (Statement statement = connection.createStatement()) {
             statement.execute(CREATE);

@@ -43,9 +43,9 @@ final class DeliveryWatch {
     void tell(long outstanding) {
         if (silent && !silenceIsTold) {
             told.accept("Nothing has arrived for " + PATIENCE.toSeconds() + " s; " + outstanding
-                    + " events are on their way. " + whereToLook.get());
+                    + " events are pending. " + whereToLook.get());
         } else if (!silent && silenceIsTold) {
-            told.accept("Events arrive again.");
+            told.accept("Delivery has resumed.");
         }
         silenceIsTold = silent;
     }

@@ -50,14 +50,13 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(names = "--events", paramLabel = "N", description = "Write this many events (default: until Ctrl-C).")
     private @Nullable Long events;
 
-    @Option(names = "--exit", description = "End when all --events have arrived.")
+    @Option(names = "--exit", description = "Exit when all --events have arrived.")
     private boolean exit;
 
     @Option(
             names = "--rate",
             paramLabel = "R",
-            description =
-                    "Transactions per second (default: " + (int) READABLE_RATE + ", with --exit as fast as it goes).")
+            description = "Transactions per second (default: " + (int) READABLE_RATE + ", unlimited with --exit).")
     private @Nullable Double rate;
 
     @Spec

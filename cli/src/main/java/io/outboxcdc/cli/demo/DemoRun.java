@@ -169,10 +169,10 @@ public final class DemoRun {
 
     private void tellWhatTheLineLeavesOut(Verdict verdict) {
         if (interrupted && verdict.lost() > 0) {
-            out.println(verdict.lost() + " events were still on their way when the demo was ended.");
+            out.println(verdict.lost() + " events were still pending when the demo stopped.");
         }
         if (!interrupted && !readToTheEnd) {
-            out.println("The topics could not be read to their end, so a repeat may have been missed.");
+            out.println("The topics could not be read to their end, so a duplicate may have been missed.");
         }
         if (verdict.deadLettered() > 0) {
             out.println(verdict.deadLettered() + " events went to the dead-letter topic.");

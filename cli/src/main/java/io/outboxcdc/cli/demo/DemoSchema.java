@@ -101,7 +101,7 @@ public final class DemoSchema implements AutoCloseable {
                         """)) {
             rights.next();
             if (withOutbox && rights.getBoolean("without_outbox")) {
-                return Optional.of(database + " has no table public.outbox, so no pipeline begins there. Look at the"
+                return Optional.of(database + " has no table public.outbox. Check the"
                         + " database in --jdbc-url, or apply the scripts in sql/.");
             }
             if (!rights.getBoolean("may_create")) {
@@ -116,7 +116,7 @@ public final class DemoSchema implements AutoCloseable {
         }
         return missing.isEmpty()
                 ? Optional.empty()
-                : Optional.of("the demo lacks rights in " + database + ". Let an administrator run: "
+                : Optional.of("the demo lacks privileges in " + database + ". As an administrator, run: "
                         + String.join(" ", missing));
     }
 

@@ -32,7 +32,7 @@ final class WhereToLook {
                 slots.add(new Slot(row.getString(1), row.getBoolean(2), row.getString(3)));
             }
         } catch (SQLException e) {
-            return "The database " + database + " does not answer either: "
+            return "The database " + database + " is unavailable too: "
                     + String.valueOf(e.getMessage()).lines().findFirst().orElse("");
         }
         return sentence(
@@ -43,19 +43,17 @@ final class WhereToLook {
 
     static String sentence(String database, String kafka, List<Slot> slots) {
         if (slots.isEmpty()) {
-            return "No replication slot belongs to the database %s, so no connector takes events from it: is it the one of"
-                            .formatted(database)
-                    + " your connector? If so, apply sql/ and deploy the connector.";
+            return "No replication slot exists in " + database
+                    + ". Check --jdbc-url, or apply sql/ and deploy the connector.";
         }
         List<Slot> read = slots.stream().filter(Slot::read).toList();
         if (read.isEmpty()) {
-            return "Nobody reads the slot %s of %s, so the connector does not run: see GET /connectors/<name>/status of"
-                            .formatted(names(slots), database)
-                    + " Kafka Connect, and the worker's log.";
+            return "No connector is reading slot %s of %s. Check GET /connectors/<name>/status and the worker's log."
+                    .formatted(names(slots), database);
         }
-        return "The slot %s of %s is being read, %s behind. See whether its connector writes to the Kafka at %s and to topics"
+        return "The slot %s of %s is being read, %s behind. Check that its connector writes to Kafka at %s and to topics"
                         .formatted(names(read), database, read.get(0).behind(), kafka)
-                + " named outbox.event.*, whether its publication has the table public.outbox, and the worker's log.";
+                + " named outbox.event.*, and that its publication includes public.outbox. Then see the worker's log.";
     }
 
     private static String names(List<Slot> slots) {

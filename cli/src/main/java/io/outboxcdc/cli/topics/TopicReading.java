@@ -49,7 +49,7 @@ public final class TopicReading {
      * length of a message, and makes room for that.
      */
     public static KafkaException noBroker(OutOfMemoryError e) {
-        return new KafkaException("what listens there is no Kafka broker, or wants TLS (--kafka-config)", e);
+        return new KafkaException("the server is not a Kafka broker, or requires TLS (--kafka-config)", e);
     }
 
     /** A sentence for a person whose Kafka does not answer or refuses. */

@@ -41,6 +41,6 @@ class DeliveryWatchTest {
 
         assertThat(told)
                 .containsExactly(
-                        "Nothing has arrived for 60 s; 7 events are on their way. Look there.", "Events arrive again.");
+                        "Nothing has arrived for 60 s; 7 events are pending. Look there.", "Delivery has resumed.");
     }
 }

@@ -14,7 +14,7 @@ class WhereToLookTest {
 
     @Test
     void withoutASlotItIsTheDatabase() {
-        assertThat(sentence()).contains("No replication slot", "db:5432/shop", "is it the one of your connector?");
+        assertThat(sentence()).contains("No replication slot", "db:5432/shop", "--jdbc-url");
     }
 
     @Test

@@ -25,7 +25,7 @@ class TopicReadingTest {
 
             assertThatThrownBy(() -> TopicReading.check(client))
                     .isInstanceOf(KafkaException.class)
-                    .hasMessageContaining("no Kafka broker");
+                    .hasMessageContaining("not a Kafka broker");
         }
     }
 

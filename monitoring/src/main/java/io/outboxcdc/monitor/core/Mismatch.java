@@ -149,13 +149,18 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
         // One that was deleted no longer shows the gap, and has not closed it.
         return sample.storedOffset().isPresent() && sample.slot().isPresent()
                 ? Gap.of(sample, sample.slot().get())
-                : before.gap.filter(found -> !isReplayed(sample, found)); }
+                : before.gap.filter(found -> !isReplayed(sample, found));
+    }
 
-/** A recovery registers the slot at the position where its replay begins. */
-private static boolean isReplayed(Observation sample, Gap gap) {
-return sample.server().value().map(server -> server.registered().get(sample.expected().slot()))
-.filter(registration -> !registration.owesEvents() && !gap.slot().isAfter(registration.position())).isPresent();
-}
+    /** A recovery registers the slot at the position where its replay begins. */
+    private static boolean isReplayed(Observation sample, Gap gap) {
+        return sample.server()
+                .value()
+                .map(server -> server.registered().get(sample.expected().slot()))
+                .filter(registration ->
+                        !registration.owesEvents() && !gap.slot().isAfter(registration.position()))
+                .isPresent();
+    }
 
     /** Known by the slot alone. */
     private static Optional<Gap> madeAnew(Observation sample, Mismatch before) {

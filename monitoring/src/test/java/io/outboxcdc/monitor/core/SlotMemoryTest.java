@@ -193,17 +193,19 @@ class SlotMemoryTest {
         assertThat(later.registered(MB).build().mismatch().gap()).isEmpty();
     }
 
-    @Test void aRecoveredSlotHasNoGapEvenBeforeTheConnectorStoresAnOffset() {
-SlotMemory stopped = remember(SlotMemory.begin(NOW), NOW, healthy().inactive().registered(9 * MB), Optional.empty());
-SampleBuilder moved = healthy().inactive().noOffset().wroteMore(5 * MB).registered(0);
-moved.after(remember(stopped, LATER, moved, Optional.empty()).mismatch());
+    @Test
+    void aRecoveredSlotHasNoGapEvenBeforeTheConnectorStoresAnOffset() {
+        SlotMemory stopped =
+                remember(SlotMemory.begin(NOW), NOW, healthy().inactive().registered(9 * MB), Optional.empty());
+        SampleBuilder moved = healthy().inactive().noOffset().wroteMore(5 * MB).registered(0);
+        moved.after(remember(stopped, LATER, moved, Optional.empty()).mismatch());
 
-assertThat(moved.build().mismatch().gap()).isEmpty();
-assertThat(moved.owesEvents().build().mismatch().gap()).isPresent();
-assertThat(moved.registered(14 * MB).build().mismatch().gap()).isPresent();
-}
+        assertThat(moved.build().mismatch().gap()).isEmpty();
+        assertThat(moved.owesEvents().build().mismatch().gap()).isPresent();
+        assertThat(moved.registered(14 * MB).build().mismatch().gap()).isPresent();
+    }
 
-/** What would break: a script that resets a connector takes two seconds, loses events, and nobody is told. */
+    /** What would break: a script that resets a connector takes two seconds, loses events, and nobody is told. */
     @Test
     void aSlotThatWasReplacedBetweenTwoSamplesLeavesAGapToo() {
         SlotMemory seen = remember(
