@@ -14,6 +14,7 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 DO $schema$
 DECLARE
     other_owner name;
+    taken text;
 BEGIN
     IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = 'public') THEN
         CREATE SCHEMA public;
@@ -23,6 +24,18 @@ BEGIN
       AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner';
     IF FOUND THEN
         RAISE EXCEPTION 'table public.outbox belongs to another pipeline, owned by %', other_owner
+            USING ERRCODE = 'duplicate_table', HINT = 'Run outboxctl init with another --schema or --table.';
+    END IF;
+    -- An application's table may have the name of an internal one. Each of ours is recognized by one column.
+    SELECT string_agg(name, ', ') INTO taken FROM (VALUES
+        ('public.outbox_slot', 'registered_lsn'), ('public.outbox_slot_log', 'to_lsn'),
+        ('public.outbox_upkeep', 'only_row'), ('public.outbox_retention_mark', 'only_row'),
+        ('public.outbox_partition', 'sealed_lsn'), ('public.outbox_shard', 'leased_until'),
+        ('public.outbox_relay', 'alive_until')) AS internal (name, marker)
+    WHERE to_regclass(name) IS NOT NULL
+      AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass(name) AND attname = marker);
+    IF taken IS NOT NULL THEN
+        RAISE EXCEPTION 'the outbox needs table names that are already in use: %', taken
             USING ERRCODE = 'duplicate_table', HINT = 'Run outboxctl init with another --schema or --table.';
     END IF;
     -- The owner needs CREATE to be given objects, and later to create partitions.

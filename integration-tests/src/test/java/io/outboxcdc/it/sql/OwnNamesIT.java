@@ -115,6 +115,16 @@ class OwnNamesIT extends EachPostgresVersion {
     }
 
     @Test
+    void anApplicationTableWithAnInternalNameIsLeftAlone() throws Exception {
+        database.run("CREATE TABLE event_slot (room text)", "INSERT INTO event_slot VALUES ('a')");
+
+        assertThatThrownBy(() -> database.install(BILLING.named(NAMES.withOutbox(TableName.parse("event")))))
+                .hasMessageContaining("event_slot");
+
+        assertThat(database.one("SELECT s FROM event_slot s")).isEqualTo("(a)");
+    }
+
+    @Test
     void servicesOnOneServerCannotReadOrWriteEachOthersEvents() throws Exception {
         TestDatabase other = databases.create(version);
         database.install(BILLING);
