@@ -163,8 +163,8 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         DeadLetterRecord dead = DeadLetterRecord.of(letter, settings, clock.millis());
         if (letter.event().isMessage() && !dead.complete()) {
             throw new DataException(DeadLetterRecord.message(letter)
-                    + " A logical message is in no table, and this one is too large for a dead letter: raise "
-                    + RouterOption.MAX_BYTES.key + " together with the limits of producer, topic and broker.");
+                    + " This logical message is too large for a dead letter and is not stored in a table. Raise "
+                    + RouterOption.MAX_BYTES.key + " and the producer, topic and broker limits.");
         }
         counts.deadLetter(letter.reason());
         return record.newRecord(
@@ -185,13 +185,12 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         }
         String id = change.eventId().orElse("(unknown)");
         switch (settings.onUpdate()) {
-            case WARN -> LOG.warn("Outbox row {} was updated; an update is no event and is dropped", id);
-            case ERROR -> LOG.error("Outbox row {} was updated; an update is no event and is dropped", id);
+            case WARN -> LOG.warn("Outbox row {} was updated; the update is dropped", id);
+            case ERROR -> LOG.error("Outbox row {} was updated; the update is dropped", id);
             case FATAL ->
-                throw new IllegalStateException(
-                        "Outbox row " + id + " was updated, and an update is no event. Insert a new"
-                                + " row instead, or set " + RouterOption.ON_UPDATE.key + " to "
-                                + Choice.OnUpdate.WARN.text() + ".");
+                throw new IllegalStateException("Outbox row " + id
+                        + " was updated, but only inserts are published. Insert a new row instead, or set "
+                        + RouterOption.ON_UPDATE.key + " to " + Choice.OnUpdate.WARN.text() + ".");
         }
     }
 

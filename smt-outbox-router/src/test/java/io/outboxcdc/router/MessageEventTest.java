@@ -113,7 +113,7 @@ class MessageEventTest {
             assertThat(RouterUnderTest.header(letter, "outbox.error.reason")).isEqualTo("MESSAGE_INVALID");
             assertThat(RouterUnderTest.header(letter, "outbox.error.message"))
                     .asString()
-                    .contains("a member that has to be a whole number is none");
+                    .contains("an integer field has an invalid value");
         }
     }
 
@@ -169,7 +169,7 @@ class MessageEventTest {
         assertThat(RouterUnderTest.header(letter, "outbox.error.reason")).isEqualTo("MESSAGE_INVALID");
         assertThat(RouterUnderTest.header(letter, "outbox.error.message"))
                 .asString()
-                .contains("no member for a column that table.fields.additional.placement names");
+                .contains("no field for a column that table.fields.additional.placement names");
         assertThat(RouterUnderTest.headerNames(event)).containsExactly("id", "eventType");
         assertThat(event.kafkaPartition()).isNull();
     }
@@ -244,7 +244,7 @@ class MessageEventTest {
         assertThat(RouterUnderTest.json(unreadable).get("content").textValue()).isEqualTo("hi {");
         assertThat(RouterUnderTest.header(unreadable, "outbox.error.message"))
                 .asString()
-                .contains("the message is no JSON from character")
+                .contains("the message is invalid JSON at character")
                 .doesNotContain("hi {");
         assertThat(RouterUnderTest.json(noText).get("content").textValue()).isEqualTo("/w==");
     }

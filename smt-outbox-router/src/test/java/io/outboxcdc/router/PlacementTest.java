@@ -86,7 +86,7 @@ class PlacementTest {
         assertThatThrownBy(() -> router.apply(aRow()))
                 .isInstanceOf(DataException.class)
                 .hasMessageContaining("column event_type (table.fields.additional.placement)")
-                .hasMessageContaining("whole number");
+                .hasMessageContaining("integer");
     }
 
     @Test

@@ -57,10 +57,9 @@ class ReferencePagesTest {
         StringBuilder page = new StringBuilder("""
                 # Options of OutboxRouter
 
-                Made from the code; do not edit. Set each as `transforms.<alias>.<option>` with
-                `transforms.<alias>.type` = `io.outboxcdc.router.OutboxRouter`. Options that Debezium's outbox event router has
-                too keep their names and defaults. All options are checked when the task starts, and all problems are reported
-                together; `PUT /connector-plugins/{connector}/config/validate` shows them before, except for unknown names.
+                Generated; do not edit. Set `transforms.<alias>.type` to `io.outboxcdc.router.OutboxRouter` and each option as
+                `transforms.<alias>.<option>`. Options of Debezium's router keep their names. The task reports all invalid options
+                when it starts. Connect's validation endpoint reports them earlier, except for unknown names.
                 """);
         for (RouterOption.Group group : RouterOption.Group.values()) {
             page.append("\n## ").append(group.title).append('\n');
@@ -85,9 +84,9 @@ class ReferencePagesTest {
         ConfigDef.Type type = option.kind.type();
         return switch (type) {
             case BOOLEAN -> "`true` or `false`";
-            case INT -> "whole number";
+            case INT -> "integer";
             case LIST -> "list";
-            default -> "text";
+            default -> "string";
         };
     }
 
@@ -95,10 +94,10 @@ class ReferencePagesTest {
         StringBuilder page = new StringBuilder("""
                 # Metrics of OutboxRouter
 
-                Made from the code; do not edit. The worker shows them over JMX, as attributes of the MBean
-                `kafka.connect:type=plugins,connector=<connector>,task=<task>,transformation=<alias>`; one with a tag is an
-                attribute of an MBean with the tag at the end of its name, such as `...,reason=KEY_MISSING`. All are there
-                from the start of the task and begin at 0 whenever it starts.
+                Generated; do not edit. The metrics are attributes of the MBean
+                `kafka.connect:type=plugins,connector=<connector>,task=<task>,transformation=<alias>`. A tag is appended to that
+                name, as in `...,reason=KEY_MISSING`. Counters reset when the task starts. Before Connect 4.1 the alias is always
+                `outbox`, and only a connector's last router is reported.
 
                 | Attribute | Tag | Counts |
                 | --- | --- | --- |
@@ -120,27 +119,26 @@ class ReferencePagesTest {
         StringBuilder page = new StringBuilder("""
                 # Dead letters
 
-                Made from the code; do not edit. A row that makes no legal event goes to `dead.letter.topic`, unless
-                `on.invalid.event` is `fail`. Later rows of its aggregate flow on, so its order is given up.
+                Generated; do not edit. An invalid row goes to `dead.letter.topic` unless `on.invalid.event` is `fail`. Later events
+                of its aggregate are still delivered, so a redriven event arrives out of order.
 
                 ## Record
 
-                The value is the row as one JSON text: each column under its own name, text as a string that was never parsed,
-                bytes in base64. Where the record would be larger than `max.record.bytes`, the payload is left out: it is
-                `null`, and `payload_omitted_bytes` holds its size. Other columns follow in the same way, the largest first,
-                where that is not enough. The row is whole in the outbox table.
+                The value is the row as a JSON object: text and JSON columns as strings, bytes as base64. If the record would exceed
+                `max.record.bytes` or the topic's limit, `payload` is `null` and `payload_omitted_bytes` holds its size. If necessary,
+                other columns are omitted in the same way, largest first. The outbox table still has the full row.
 
-                The key is the event's key, if there is one that is not larger than a quarter of `max.record.bytes`. The time
-                is that of the change.
+                The key is the event's key. If that is missing or exceeds a quarter of the size limit, the key is null, or random on
+                a compacted topic. The timestamp is the capture time.
 
                 | Header | Content |
                 | --- | --- |
                 | `outbox.error.reason` | one of the codes below |
-                | `outbox.error.message` | which row, which column, what is wrong, what to do; no value but the event's id |
-                | `outbox.error.column` | the column at fault; not there when it is the record as a whole |
+                | `outbox.error.message` | the row, the problem and the fix; contains no column value except the id |
+                | `outbox.error.column` | the invalid column, if any |
                 | `id` | the event's id, if there is one |
-                | `outbox.source.lsn` | the position in the WAL, as PostgreSQL writes it: `0/16B3748` |
-                | `outbox.source.tx` | the id of the transaction |
+                | `outbox.source.lsn` | the WAL position, such as `0/16B3748` |
+                | `outbox.source.tx` | the transaction id |
 
                 ## Reasons
 

@@ -20,7 +20,7 @@ public final class Check implements ConfigDef.Validator {
 
     static final Check ANY = new Check("", value -> true);
     static final Check COLUMN = text("the name of a column", value -> !value.isBlank());
-    static final Check REGEX = text("a regular expression of java.util.regex", Check::isRegex);
+    static final Check REGEX = text("a Java regular expression", Check::isRegex);
     static final Check TABLES = text(
             "a comma-separated list of regular expressions, each for a whole schema.table such as public.outbox",
             value -> TableFilter.expressions(value).stream().allMatch(part -> !part.isBlank() && isRegex(part)));
@@ -32,12 +32,12 @@ public final class Check implements ConfigDef.Validator {
     static final Check URI_REFERENCE = text(
             "a URI reference such as /shop or https://shop.example/orders", value -> CloudEvents.isUri(value, false));
     static final Check PREFIX = text("a prefix that is not blank", value -> !value.isBlank());
-    static final Check BYTES = new Check("a whole number of bytes, 1 or more", value -> ((Integer) value) >= 1);
-    static final Check COUNT = new Check("a whole number, 1 or more", value -> ((Integer) value) >= 1);
+    static final Check BYTES = new Check("a number of bytes, 1 or more", value -> ((Integer) value) >= 1);
+    static final Check COUNT = new Check("an integer, 1 or more", value -> ((Integer) value) >= 1);
     static final Check NAMES = list("a comma-separated list without empty entries", entry -> !entry.isBlank());
     static final Check PLACEMENTS = list(
-            "a comma-separated list of column:placement or column:placement:alias, where placement is header, envelope or"
-                    + " partition, no header is named id and no field of the envelope payload",
+            "a comma-separated list of column:placement or column:placement:alias, where placement is"
+                    + " header, envelope or partition; the header id and the envelope field payload are reserved",
             Placement::isValid);
 
     private final String accepted;

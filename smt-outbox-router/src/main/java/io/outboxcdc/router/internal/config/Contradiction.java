@@ -78,7 +78,7 @@ final class Contradiction implements ConfigDef.Recommender {
         boolean legal = fixedPart.length() <= TopicName.MAX_LENGTH
                 && fixedPart.chars().allMatch(TopicName::isLegal)
                 && (refersToGroup || TopicName.isLegal(fixedPart));
-        return legal ? Optional.empty() : Optional.of("accepted: what makes " + TopicName.RULE);
+        return legal ? Optional.empty() : Optional.of("accepted: a replacement that produces " + TopicName.RULE);
     }
 
     private static Optional<String> inAllowList(Map<String, Object> values) {
@@ -86,7 +86,7 @@ final class Contradiction implements ConfigDef.Recommender {
         if (topics.isPresent()) {
             for (String type : allowed(values)) {
                 if (topics.get().use(type) instanceof Topics.Refused refused) {
-                    return Optional.of("aggregate type '" + type + "' can never be an event: " + refused.why());
+                    return Optional.of("aggregate type '" + type + "' cannot be routed: " + refused.why());
                 }
             }
         }
@@ -100,7 +100,7 @@ final class Contradiction implements ConfigDef.Recommender {
                         .filter(candidate -> topics.topicOf(candidate).equals(Optional.of(deadLetters))));
         return type.map(
                 found -> "events of aggregate type '" + found + "' would be routed to it; accepted: a topic that "
-                        + RouterOption.TOPIC_REPLACEMENT.key + " cannot make");
+                        + RouterOption.TOPIC_REPLACEMENT.key + " cannot produce");
     }
 
     /** The aggregate type whose topic would be this one, as far as the fixed text around a single group tells. */

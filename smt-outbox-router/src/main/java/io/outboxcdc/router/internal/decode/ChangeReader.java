@@ -61,8 +61,8 @@ public final class ChangeReader {
         }
         if (!(record.value() instanceof Struct change)) {
             throw new DataException("Record with schema " + record.valueSchema().name() + " holds a "
-                    + record.value().getClass().getName() + " and no Struct. Put no converting transform before the"
-                    + " router.");
+                    + record.value().getClass().getName()
+                    + " instead of a Struct. Put the router before transforms that convert records.");
         }
         Envelope envelope = envelope(change.schema());
         return isOutbox(envelope, change) ? ofOutbox(record, envelope, change) : NOT_OURS;
@@ -84,10 +84,10 @@ public final class ChangeReader {
             return true;
         }
         TableName table = envelope.table(change)
-                .orElseThrow(
-                        () -> new DataException("Cannot tell the table of a change record: neither its source block"
-                                + " nor its schema name " + change.schema().name() + " names one. Leave "
-                                + RouterOption.TABLES.key + " out where no other table is captured."));
+                .orElseThrow(() -> new DataException(
+                        "Cannot determine the table of a change record: neither its source block nor its schema name "
+                                + change.schema().name() + " names one. Remove " + RouterOption.TABLES.key
+                                + " if only the outbox is captured."));
         return settings.tables().includes(table);
     }
 
@@ -109,7 +109,7 @@ public final class ChangeReader {
             default ->
                 throw new DataException("Change record of table "
                         + envelope.position(change).tableOrUnknown() + " has the unknown operation '" + operation
-                        + "'; known are c, r, u, d, t and m.");
+                        + "'; expected c, r, u, d, t or m.");
         };
     }
 
@@ -118,8 +118,7 @@ public final class ChangeReader {
         if (row == null) {
             throw new DataException("Change record of table "
                     + envelope.position(change).tableOrUnknown()
-                    + " has no row in after. Put no transform that unwraps or"
-                    + " rebuilds change records before the router.");
+                    + " has no row in after. Put the router before transforms that unwrap change records.");
         }
         return new OutboxEvent(envelope.outbox(row, settings.columns(), change), row, envelope, change);
     }

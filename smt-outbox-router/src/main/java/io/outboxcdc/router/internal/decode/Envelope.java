@@ -40,9 +40,9 @@ public final class Envelope {
     Envelope(Schema schema) {
         Column op = column(schema, "op");
         if (op == null) {
-            throw new DataException(
-                    "Record with schema " + schema.name() + " is no change record: op is not a valid field"
-                            + " name. Put no transform that unwraps or rebuilds change records before the router.");
+            throw new DataException("Record with schema " + schema.name()
+                    + " is not a change record: op is not a valid field name. Put the router before transforms"
+                    + " that unwrap change records.");
         }
         operation = op;
         after = column(schema, "after");

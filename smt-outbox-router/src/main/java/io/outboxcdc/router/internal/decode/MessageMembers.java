@@ -37,18 +37,18 @@ final class MessageMembers {
     static Map<String, Value> of(String text) throws InvalidMessageException {
         try (JsonParser parser = HeadersJson.JSON.createParser(text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new InvalidMessageException("the message is no JSON object");
+                throw new InvalidMessageException("the message is not a JSON object");
             }
             Map<String, Value> members = new LinkedHashMap<>();
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 String name = parser.currentName();
                 parser.nextToken();
                 if (members.put(name, value(parser, text)) != null) {
-                    throw new InvalidMessageException("the message names a member twice");
+                    throw new InvalidMessageException("the message has a field twice");
                 }
             }
             if (parser.nextToken() != null) {
-                throw new InvalidMessageException("the message goes on after the end of its JSON object");
+                throw new InvalidMessageException("the message has trailing content");
             }
             return members;
         } catch (JsonProcessingException e) {
@@ -56,8 +56,8 @@ final class MessageMembers {
             throw new InvalidMessageException(
                     e.getLocation() == null
                             ? "the message cannot be read as JSON"
-                            : "the message is no JSON from character "
-                                    + e.getLocation().getCharOffset() + " on");
+                            : "the message is invalid JSON at character "
+                                    + e.getLocation().getCharOffset());
         } catch (IOException e) {
             throw new UncheckedIOException("Reading a message from memory failed", e);
         }

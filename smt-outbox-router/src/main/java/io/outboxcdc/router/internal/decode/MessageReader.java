@@ -66,7 +66,7 @@ public final class MessageReader {
     }
 
     private Change row(byte[] content, Envelope envelope, Struct change) throws InvalidMessageException {
-        String text = text(content).orElseThrow(() -> new InvalidMessageException("the message is no UTF-8"));
+        String text = text(content).orElseThrow(() -> new InvalidMessageException("the message is not valid UTF-8"));
         MessageRow row = MessageRow.of(MessageMembers.of(text), columns);
         List<MessageRow.Type> types = row.types();
         Shape shape = shapes.get(types, all -> {

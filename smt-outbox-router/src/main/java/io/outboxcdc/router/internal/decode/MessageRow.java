@@ -77,7 +77,7 @@ final class MessageRow {
                     && !row.taken.contains(placement.column())
                     && !columns.ignoreMissing()) {
                 throw new InvalidMessageException(
-                        "the message has no member for a column that " + RouterOption.PLACEMENTS.key + " names");
+                        "the message has no field for a column that " + RouterOption.PLACEMENTS.key + " names");
             }
         }
         for (String name : members.keySet()) {
@@ -112,7 +112,7 @@ final class MessageRow {
                 spellings.stream().filter(members::containsKey).findFirst().orElse(spellings.get(spellings.size() - 1));
         MessageMembers.Value value = members.get(name);
         if (value != null && value.token().isStructStart()) {
-            throw new InvalidMessageException("a member that has to be text is an object or an array");
+            throw new InvalidMessageException("a text field is an object or an array");
         }
         add(name, schema, value == null ? null : value.text());
     }
@@ -144,7 +144,7 @@ final class MessageRow {
 
     private static @Nullable String string(MessageMembers.Value value) throws InvalidMessageException {
         if (!value.isString() && !value.isNull()) {
-            throw new InvalidMessageException("a payload of text or base64 is no JSON string");
+            throw new InvalidMessageException("a text or base64 payload is not a JSON string");
         }
         return value.text();
     }
@@ -154,7 +154,7 @@ final class MessageRow {
             return ByteBuffer.wrap(
                     Base64.getDecoder().decode(LINE_BREAK.matcher(base64).replaceAll("")));
         } catch (IllegalArgumentException e) {
-            throw new InvalidMessageException("the payload is no base64");
+            throw new InvalidMessageException("the payload is not valid base64");
         }
     }
 
@@ -167,7 +167,7 @@ final class MessageRow {
         Long number = number(value);
         boolean narrow = schema.type() == Schema.Type.INT32;
         if (number == null || (narrow && number != number.intValue())) {
-            throw new InvalidMessageException("a member that has to be a whole number is none");
+            throw new InvalidMessageException("an integer field has an invalid value");
         }
         add(name, schema, narrow ? (Object) number.intValue() : number);
     }

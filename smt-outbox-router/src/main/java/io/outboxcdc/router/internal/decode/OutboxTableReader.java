@@ -110,8 +110,7 @@ final class OutboxTableReader {
         }
         Optional<Column> version =
                 names.schemaVersion().flatMap(name -> required(RouterOption.SCHEMA_VERSION, List.of(name)));
-        version.ifPresent(
-                column -> mustBe(RouterOption.SCHEMA_VERSION, column, VERSIONS, "a whole number of 32 bits at most"));
+        version.ifPresent(column -> mustBe(RouterOption.SCHEMA_VERSION, column, VERSIONS, "smallint or integer"));
         return Optional.of(new PayloadEnvelope(rows.name(), placed(names, Placement.Target.ENVELOPE), version));
     }
 
@@ -120,8 +119,7 @@ final class OutboxTableReader {
         Optional<Column> partition = placed(names, Placement.Target.PARTITION).stream()
                 .map(OutboxTable.PlacedColumn::column)
                 .reduce((earlier, later) -> later);
-        partition.ifPresent(column ->
-                mustBe(RouterOption.PLACEMENTS, column, WHOLE_NUMBERS, "a whole number, to name a partition"));
+        partition.ifPresent(column -> mustBe(RouterOption.PLACEMENTS, column, WHOLE_NUMBERS, "an integer type"));
         return partition;
     }
 

@@ -65,7 +65,7 @@ public final class HeadersJson {
                 return parser.nextToken() == null ? members : notJson(parser);
             }
             if (first == null) {
-                return new Refused(DeadLetterReason.HEADERS_NOT_JSON, "the headers are an empty text");
+                return new Refused(DeadLetterReason.HEADERS_NOT_JSON, "the headers are empty");
             }
             parser.skipChildren();
             if (parser.nextToken() != null) {
@@ -73,7 +73,7 @@ public final class HeadersJson {
             }
             return first == JsonToken.VALUE_NULL
                     ? NO_MEMBERS
-                    : new Refused(DeadLetterReason.HEADERS_NOT_OBJECT, "the headers are no JSON object");
+                    : new Refused(DeadLetterReason.HEADERS_NOT_OBJECT, "the headers are not a JSON object");
         } catch (JsonProcessingException e) {
             // The parser's own message quotes the text.
             JsonLocation where = e.getLocation();
@@ -81,7 +81,7 @@ public final class HeadersJson {
                     DeadLetterReason.HEADERS_NOT_JSON,
                     where == null
                             ? "the headers cannot be read as JSON"
-                            : "the headers are no JSON from character " + where.getCharOffset() + " on");
+                            : "the headers are invalid JSON at character " + where.getCharOffset());
         } catch (IOException e) {
             throw new UncheckedIOException("Reading headers from memory failed", e);
         }
@@ -129,7 +129,7 @@ public final class HeadersJson {
     private static Refused notJson(JsonParser parser) {
         return new Refused(
                 DeadLetterReason.HEADERS_NOT_JSON,
-                "the headers go on after the end of their JSON document, at character "
+                "the headers have trailing content, at character "
                         + parser.currentTokenLocation().getCharOffset());
     }
 }

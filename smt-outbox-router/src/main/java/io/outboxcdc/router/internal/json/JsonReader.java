@@ -46,12 +46,12 @@ public final class JsonReader {
     static @Nullable Object read(String text) throws NotExpressibleException {
         try (JsonParser parser = JSON.createParser(text)) {
             if (parser.nextToken() == null) {
-                throw new NotExpressibleException("the payload is blank and no JSON document");
+                throw new NotExpressibleException("the payload is blank");
             }
             Object document = value(parser);
             if (parser.nextToken() != null) {
-                throw new NotExpressibleException("the payload goes on after the end of its JSON document, at"
-                        + " character " + parser.currentTokenLocation().getCharOffset());
+                throw new NotExpressibleException("the payload has trailing content, at character "
+                        + parser.currentTokenLocation().getCharOffset());
             }
             return document;
         } catch (StreamConstraintsException e) {
@@ -62,8 +62,8 @@ public final class JsonReader {
             throw new NotExpressibleException(
                     e.getLocation() == null
                             ? "the payload cannot be read as JSON"
-                            : "the payload is no JSON from character "
-                                    + e.getLocation().getCharOffset() + " on");
+                            : "the payload is invalid JSON at character "
+                                    + e.getLocation().getCharOffset());
         } catch (IOException e) {
             throw new UncheckedIOException("Reading a payload from memory failed", e);
         }
@@ -96,7 +96,7 @@ public final class JsonReader {
             values.add(value(parser));
         }
         if (repeats(names)) {
-            throw new NotExpressibleException("an object names a member twice");
+            throw new NotExpressibleException("an object has a field twice");
         }
         return new JsonValue.Members(names, values);
     }

@@ -114,8 +114,7 @@ public record ShapeFinder(boolean missingIsNull, boolean ignoreNulls, boolean ig
                             || all.size() > members.names().size())
                     && !missingIsNull) {
                 throw new NotExpressibleException(
-                        "the objects of an array differ in their members, and Connect does not"
-                                + " tell a missing member from one that is null; where that is no matter, set "
+                        "the objects of an array have different fields; to treat missing fields as null, set "
                                 + RouterOption.NULL_MEMBERS.key);
             }
         }

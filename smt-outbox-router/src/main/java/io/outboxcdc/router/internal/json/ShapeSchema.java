@@ -113,12 +113,11 @@ sealed interface ShapeSchema {
             String name = shape.names().get(i);
             String field = names.apply(name);
             if (field.isEmpty()) {
-                throw new NotExpressibleException(
-                        "an object has a member without a name, and Connect has no such field");
+                throw new NotExpressibleException("an object has a field without a name");
             }
             if (builder.field(field) != null) {
-                throw new NotExpressibleException("two members of an object have one name once "
-                        + RouterOption.NAME_ADJUSTMENT.key + " has made their names legal");
+                throw new NotExpressibleException("two fields of an object have the same name after "
+                        + RouterOption.NAME_ADJUSTMENT.key + " is applied");
             }
             ShapeSchema member =
                     of(shape.shapes().get(i), path == null || path.isBlank() ? field : path + "." + field, names);

@@ -59,21 +59,21 @@ public record RouterMetric(String name, String meaning, Map<String, String> tag,
         for (DropRule rule : DropRule.values()) {
             all.add(new RouterMetric(
                     "dropped-total",
-                    "Changes of the outbox that are no events by rule.",
+                    "Outbox changes that were dropped, by rule.",
                     Map.of("rule", rule.name().toLowerCase(Locale.ROOT)),
                     () -> counts.countOf(rule)));
         }
         all.add(untagged(
                 "header-collision-total",
-                "Headers of rows that were left out, since their names are empty, reserved, taken or no text.",
+                "Headers dropped because their name is empty, reserved, already set or invalid.",
                 counts.headerCollisions::sum));
         all.add(untagged(
                 "invalid-trace-total",
-                "Events whose trace breaks the rules of W3C Trace Context and was left out.",
+                "Events from which an invalid W3C trace header was dropped.",
                 counts.invalidTraces::sum));
         all.add(untagged(
                 "replaced-time-total",
-                "Events whose own time Kafka would refuse, so that they have the time of the change.",
+                "Events whose timestamp was replaced because Kafka would reject it.",
                 counts.replacedTimes::sum));
         return all;
     }

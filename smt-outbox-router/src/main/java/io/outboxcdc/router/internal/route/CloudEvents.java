@@ -92,25 +92,24 @@ public record CloudEvents(Optional<String> source) {
         OutboxTable table = event.table();
         Object id = event.id();
         if (!isText(id)) {
-            return new Refused(Optional.of(table.id().name()), "the event id is no text and no number");
+            return new Refused(Optional.of(table.id().name()), "the event id is neither text nor a number");
         }
         Object type = table.eventType().map(column -> column.of(event.row())).orElse(null);
         if (type == null || !isText(type) || EventRules.isBlank(type)) {
-            return new Refused(table.eventType().map(Column::name), "the event type is NULL, blank or no text");
+            return new Refused(table.eventType().map(Column::name), "the event type is NULL, blank or not text");
         }
         Optional<String> origin = source.or(() -> event.connector().map(name -> "/" + name));
         if (origin.isEmpty()) {
             return new Refused(
                     Optional.empty(),
-                    "the change does not say which connector it comes from, and " + RouterOption.CLOUDEVENTS_SOURCE.key
-                            + " is not set");
+                    "the change record has no source name, and " + RouterOption.CLOUDEVENTS_SOURCE.key + " is not set");
         }
         if (members.dataSchema.isPresent() && !isUri(members.dataSchema.get(), true)) {
-            return new Refused(table.headers().map(Column::name), DATA_SCHEMA + " is no absolute URI");
+            return new Refused(table.headers().map(Column::name), DATA_SCHEMA + " is not an absolute URI");
         }
         if (members.dataContentType.isPresent()
                 && !MEDIA_TYPE.matcher(members.dataContentType.get()).matches()) {
-            return new Refused(table.headers().map(Column::name), DATA_CONTENT_TYPE + " is no media type");
+            return new Refused(table.headers().map(Column::name), DATA_CONTENT_TYPE + " is not a media type");
         }
 
         List<EventHeader> headers = new ArrayList<>();

@@ -6,74 +6,62 @@ package io.outboxcdc.router.internal.route;
  */
 public enum DeadLetterReason {
     ID_MISSING(
-            "The id column is NULL or blank, so no consumer could tell a repeat from a new event.",
-            "Give the column a primary key or a NOT NULL check, and write the event again with an id."),
-    TYPE_MISSING(
-            "The aggregate type is NULL or blank.",
-            "Find the writer; add the checks of the supplied table. Write the event again with its aggregate type."),
+            "The id is NULL or blank, so consumers could not deduplicate.",
+            "Make the column NOT NULL and insert the event with an id."),
+    TYPE_MISSING("The aggregate type is NULL or blank.", "Fix the writer and insert the event with an aggregate type."),
     TYPE_NOT_ALLOWED(
             "The aggregate type is not in route.topic.allow.list.",
-            "A typo: correct the writer. A new aggregate type: add it to the list and send the dead letters again."),
+            "Fix the writer, or add the type to the list and redrive."),
     TYPE_NOT_MATCHED(
-            "The aggregate type does not match route.topic.regex as a whole.",
-            "Correct the writer, or widen the expression and send the dead letters again."),
+            "The aggregate type does not match route.topic.regex.",
+            "Fix the writer, or change the expression and redrive."),
     TOPIC_ILLEGAL(
-            "The topic made of the aggregate type is no legal Kafka topic name, or the type is '.' or '..'.",
-            "Use letters, digits, '.', '_' and '-' in aggregate types; the whole topic has at most 249 characters."),
-    TOPIC_RESERVED(
-            "The topic made of the aggregate type is the dead-letter topic itself.",
-            "Choose another dead.letter.topic or another aggregate type."),
+            "The topic name is invalid, or the aggregate type is '.' or '..'.",
+            "Use ASCII letters, digits, '.', '_' and '-', and at most 249 characters for the topic."),
+    TOPIC_RESERVED("The event's topic is the dead-letter topic.", "Change dead.letter.topic or the aggregate type."),
     TOPIC_COLLIDES(
-            "The topic made of the aggregate type differs from one in use only by '.' and '_', so Kafka refuses to make it.",
-            "Name the aggregate types that may have a topic in route.topic.allow.list: that keeps such types out always, and the"
-                    + " router knows only the topics since its last start. Use one of the two characters in aggregate types."),
+            "The topic name differs from another only by '.' and '_', so Kafka cannot create it.",
+            "Use one spelling. With the stock connector, set route.topic.allow.list to catch this across"
+                    + " restarts."),
     TOO_MANY_TOPICS(
             "The row needs a new topic, and route.topic.max.count is reached.",
             "Fix the writer, create the topic yourself or raise the limit, then redrive."),
     KEY_MISSING(
-            "The key column is NULL or blank, so the event would lose its place among those of its aggregate.",
-            "Find the writer; add the checks of the supplied table. Write the event again with its aggregate id."),
+            "The key is NULL or blank, so the event could not be ordered.",
+            "Fix the writer and insert the event with an aggregate id."),
     PAYLOAD_MISSING(
-            "The payload column is NULL, and route.tombstone.on.empty.payload is false.",
-            "Write a payload in the INSERT itself (an UPDATE later is not seen), or switch tombstones on."),
+            "The payload is NULL and tombstones are disabled.",
+            "Set the payload in the INSERT (updates are ignored), or enable route.tombstone.on.empty.payload."),
     COLUMN_UNDECODABLE(
             "A column's enum or domain was dropped before the connector read the row.",
             "Redrive from the outbox table. Let the connector catch up before you drop a type."),
     NOT_EXPRESSIBLE(
-            "The payload is to be expanded, and no Connect schema expresses it exactly: it is no JSON document, or holds what"
-                    + " would be lost, invented or rounded.",
-            "Correct the writer, or leave table.expand.json.payload off: then every document arrives as it is."),
-    HEADERS_NOT_JSON(
-            "The headers column holds text that is no JSON document.",
-            "Use jsonb for the column, or correct the writer."),
+            "The payload cannot be expanded: it is invalid JSON, or no Connect schema represents it exactly.",
+            "Fix the writer, or disable table.expand.json.payload."),
+    HEADERS_NOT_JSON("The headers column is not valid JSON.", "Fix the writer, or use a jsonb column."),
     HEADERS_NOT_OBJECT(
-            "The headers column holds JSON that is neither an object nor null.",
-            "Write an object such as {\"tenant\":\"a\"}."),
+            "The headers column is neither a JSON object nor null.", "Write an object such as {\"tenant\":\"a\"}."),
     PARTITION_INVALID(
-            "The column that names the partition is negative, not below topic.partitions, or too large for a partition number.",
-            "Write a partition number from 0, or NULL to leave the choice to the producer. After partitions were added, raise"
-                    + " topic.partitions."),
+            "The partition is negative, not below topic.partitions, or missing from the topic.",
+            "Write an existing partition or NULL. After adding partitions, raise topic.partitions."),
     CLOUDEVENT_INVALID(
-            "cloudevents.headers is on, and the row makes no legal CloudEvent: it has no event type, or a dataschema or"
-                    + " datacontenttype that is none.",
-            "Correct the writer. Where rows have no event type, name another column in table.field.event.type, such as that"
-                    + " of the aggregate type."),
+            "The row is not a valid CloudEvent: for example, its event type is missing or its dataschema is"
+                    + " invalid.",
+            "Fix the writer, or set table.field.event.type to a column that always has a value."),
     RECORD_TOO_LARGE(
-            "Key, value and headers together are larger than max.record.bytes.",
-            "The row is whole in the outbox table. Send a reference in place of the content, or raise max.record.bytes"
-                    + " together with the limits of producer, topic and broker."),
+            "The uncompressed record exceeds max.record.bytes or the topic's max.message.bytes.",
+            "Send a reference to the content, or raise the router, producer and topic limits and redrive from"
+                    + " the outbox table."),
     MESSAGE_INVALID(
-            "The logical message is no JSON object with the columns of an outbox.",
-            "Emit messages with public.outbox_emit only, or change the other program's prefix. The dead letter's value holds"
-                    + " the message as content."),
+            "The logical message is not a JSON object with the outbox columns.",
+            "Use outbox_emit, and another prefix for other messages. The dead letter's content field holds"
+                    + " the message."),
     MESSAGE_NOT_TRANSACTIONAL(
-            "The logical message was emitted outside a transaction, so it would be published even if what it tells is rolled"
-                    + " back.",
-            "Call pg_logical_emit_message with true, as public.outbox_emit does."),
+            "The logical message is not transactional, so it would survive a rollback.",
+            "Use outbox_emit, or pass true to pg_logical_emit_message."),
     UNEXPECTED_ERROR(
-            "The router itself failed on the row: a fault of the router that no rule foresaw.",
-            "Report outbox.error.message, which says where it failed. The row is whole here and in the outbox table; send it"
-                    + " again after an upgrade.");
+            "The router failed on this row because of a bug.",
+            "Report the outbox.error.message header, and redrive after upgrading.");
 
     public final String meaning;
     public final String remedy;

@@ -86,7 +86,7 @@ public final class EventRules {
         Number partition = partitionColumn == null ? null : (Number) partitionColumn.of(event.row());
         if (partitionColumn != null && partition != null && !limits.hasPartition(partition.longValue())) {
             return deadLetter(
-                    event, DeadLetterReason.PARTITION_INVALID, partitionColumn, "this is no partition of the topic");
+                    event, DeadLetterReason.PARTITION_INVALID, partitionColumn, "the topic has no such partition");
         }
 
         List<EventHeader> texts = ((HeadersJson.Members) members).texts();

@@ -78,7 +78,7 @@ public final class Topics {
             return new Refused(DeadLetterReason.TYPE_MISSING, "the aggregate type is blank");
         }
         if (TopicName.isDots(aggregateType)) {
-            return new Refused(DeadLetterReason.TOPIC_ILLEGAL, "the aggregate type is made of dots only");
+            return new Refused(DeadLetterReason.TOPIC_ILLEGAL, "the aggregate type is '.' or '..'");
         }
         if (!allowed.isEmpty() && !allowed.contains(aggregateType)) {
             return new Refused(
@@ -91,12 +91,10 @@ public final class Topics {
                     "the aggregate type does not match " + RouterOption.TOPIC_REGEX.key);
         }
         if (!TopicName.isLegal(topic.get())) {
-            return new Refused(
-                    DeadLetterReason.TOPIC_ILLEGAL, "the topic made of the aggregate type is not " + TopicName.RULE);
+            return new Refused(DeadLetterReason.TOPIC_ILLEGAL, "the aggregate type does not produce " + TopicName.RULE);
         }
         if (topic.get().equals(deadLetterTopic)) {
-            return new Refused(
-                    DeadLetterReason.TOPIC_RESERVED, "the topic made of the aggregate type is the dead-letter topic");
+            return new Refused(DeadLetterReason.TOPIC_RESERVED, "the event's topic is the dead-letter topic");
         }
         return new To(topic.get(), false);
     }
