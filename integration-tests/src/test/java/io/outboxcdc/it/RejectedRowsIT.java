@@ -1,5 +1,7 @@
 package io.outboxcdc.it;
 
+import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.stack.ConnectorStatus;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterAll;
@@ -36,7 +38,11 @@ class RejectedRowsIT {
     static void start() {
         pipeline = SharedPipeline.startWithoutConnector();
         database = new OutboxTable(pipeline.stack().postgres());
-        topics = new Topics(pipeline.stack().bootstrapServers());
+        topics = new Topics(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()), () -> {
+            ConnectRest connect = pipeline.stack().connect();
+            connect.connectors()
+                    .forEach(connector -> connect.status(connector).ifPresent(ConnectorStatus::throwIfFailed));
+        });
     }
 
     @AfterEach

@@ -34,7 +34,7 @@ public final class DroppedTypeConverter implements CustomConverter<SchemaBuilder
 
     @Override
     public void converterFor(RelationalColumn column, ConverterRegistration<SchemaBuilder> registration) {
-        if (PostgresType.UNKNOWN.getName().equals(column.typeName())) {
+        if (column.nativeType() == PostgresType.UNKNOWN.getOid()) {
             registration.register(
                     SchemaBuilder.string().name(Column.DROPPED_TYPE).optional(),
                     value -> value instanceof String ? value : null);
