@@ -54,6 +54,7 @@ class ExistingOutboxIT extends EachPostgresVersion {
                 "CREATE TYPE \"Kind\" AS ENUM ('order')",
                 "CREATE TABLE %s (%s PRIMARY KEY, %s, %s, %s, %s)".formatted(table, id, type, key, payload, time));
         publish("ALL TABLES");
+        config.put("connector.class", "io.outboxcdc.router.OutboxConnector");
         config.put("table.include.list", TableId.parse(table).toString());
         Map.of(
                         ColumnRole.ID,
@@ -90,6 +91,9 @@ class ExistingOutboxIT extends EachPostgresVersion {
     @CsvSource(delimiter = '|', textBlock = """
             ALTER TABLE outbox ALTER payload TYPE oid USING 0            | ERROR COLUMN_TYPE
             ALTER TABLE outbox ALTER aggregatetype TYPE smallint USING 0 | ERROR COLUMN_TYPE
+            ALTER TABLE outbox ADD amount numeric                        | WARNING decimal.handling.mode
+            ALTER TABLE outbox ADD delay interval                        | WARNING COLUMN_UNDECODABLE
+            CREATE DOMAIN d text; ALTER TABLE outbox ALTER payload TYPE d | WARNING converters
             ALTER TABLE outbox DROP CONSTRAINT outbox_pkey               | WARNING TABLE_WITHOUT_REPLICA_IDENTITY
             GRANT SELECT (payload) ON outbox TO PUBLIC                   | WARNING TABLE_GRANTEES
             ALTER TABLE outbox DROP aggregateid, ADD aggregateid text GENERATED ALWAYS AS (payload ->> 0) STORED | CRITICAL PUBLICATION_WITHOUT_COLUMN

@@ -21,6 +21,8 @@ import io.outboxcdc.monitor.read.PostgresReader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.replication.PGReplicationStream;
 
 import java.sql.Connection;
@@ -146,6 +148,39 @@ class SlotReadingIT extends EachPostgresVersion {
         assertThat(requireNonNull(facts.publications().get("outbox")).oid()).isPresent();
         assertThat(facts.holders()).isNotEmpty();
         assertThat(state().state()).isEqualTo(SlotState.INACTIVE);
+    }
+
+    /** Imitates a managed service that refuses a statistics function. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pg_ls_waldir",
+                "pg_ls_archive_statusdir",
+                "pg_stat_get_wal",
+                "pg_stat_get_archiver",
+                "pg_stat_get_replication_slot",
+                "pg_ls_replslotdir",
+                "pg_control_system",
+                "pg_control_checkpoint",
+                "pg_walfile_name"
+            })
+    void aRefusedFunctionCostsOnlyItsOwnFact(String function) throws SQLException {
+        String row = " WHERE proname = '" + function + "'";
+        List<String> privileges = database.query("SELECT quote_nullable(proacl) FROM pg_proc" + row);
+        assumeThat(privileges).as("the function exists").hasSize(1);
+        database.run(Events.INSERT, "UPDATE pg_proc SET proacl = '{postgres=X/postgres}'" + row);
+        try {
+            ServerFacts facts = read();
+
+            assertThat(state().state()).isEqualTo(SlotState.INACTIVE);
+            assertThat(facts.wal().bytes()).isPositive();
+            assertThat(facts.timeline()).isEqualTo(1);
+            assertThat(facts.systemIdentifier().isEmpty()).isEqualTo(function.equals("pg_control_system"));
+            assertThat(requireNonNull(facts.slots().get("outbox")).decoding().isEmpty())
+                    .isEqualTo(function.equals("pg_stat_get_replication_slot"));
+        } finally {
+            database.run("UPDATE pg_proc SET proacl = " + privileges.get(0) + row);
+        }
     }
 
     @Test

@@ -55,7 +55,7 @@ public record Debt(Lsn registered, Optional<Lsn> movedTo) {
     private static boolean isUnpublished(Observation sample) {
         return sample.publication()
                 .filter(facts -> sample.memory().publication().isPresent())
-                .filter(facts -> facts.skips(sample.expected().tableId()))
+                .filter(facts -> facts.skips(sample.expected()))
                 .isPresent();
     }
 }

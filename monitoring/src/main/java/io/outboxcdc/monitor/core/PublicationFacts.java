@@ -1,12 +1,15 @@
 package io.outboxcdc.monitor.core;
 
 import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,8 +36,19 @@ public record PublicationFacts(Pipeline pipeline, Catalog catalog) {
                 .reduce((one, other) -> one + "; " + other);
     }
 
-    /** Whether rows of this table are being skipped. A fault of another table does not count. */
-    boolean skips(TableId table) {
+    /** The slot's outboxes, starting with the configured one; only that one when none exists. */
+    public List<TableId> tables(ExpectedSlot slot) {
+        return catalog.tables().isEmpty()
+                ? List.of(slot.tableId())
+                : catalog.tables().stream()
+                        .map(CatalogTable::id)
+                        .sorted(Comparator.comparing(id -> !id.equals(slot.tableId())))
+                        .toList();
+    }
+
+    /** Whether rows of the slot's first outbox are being skipped. A fault of another table does not count. */
+    boolean skips(ExpectedSlot slot) {
+        TableId table = tables(slot).get(0);
         return catalog.tables().stream().anyMatch(found -> found.id().equals(table))
                 && critical()
                         .map(Finding::object)
@@ -44,6 +58,7 @@ public record PublicationFacts(Pipeline pipeline, Catalog catalog) {
     String remedy() {
         return "Stop the connector, so that new events do not overtake the skipped ones. "
                 + critical().limit(SHOWN).map(Finding::fix).distinct().collect(Collectors.joining(" "))
+                + " If the shipped scripts created the publication, reapply 30_publication.sql."
                 + " If outboxctl verify reports missing events, delete the connector's offsets and replay them with"
                 + " outboxctl slot recreate --send-again-since. Then start the connector."
                 + " Never drop a publication that a slot reads.";

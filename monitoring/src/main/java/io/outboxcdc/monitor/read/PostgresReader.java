@@ -9,6 +9,7 @@ import io.outboxcdc.monitor.core.OutboxFacts;
 import io.outboxcdc.monitor.core.PublicationFacts;
 import io.outboxcdc.monitor.core.Reading;
 import io.outboxcdc.monitor.core.ServerFacts;
+import io.outboxcdc.sql.TableName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,11 +41,14 @@ public final class PostgresReader implements AutoCloseable {
     private final Replies replies = new Replies();
     private final Map<String, OutboxFacts> outboxes = new HashMap<>();
     private final Publications publications;
+    private final Capabilities capabilities;
+    private List<TableName> measured = List.of();
     private int samples;
 
     /** Reads this database; connects at the first reading. */
     public PostgresReader(DatabaseTarget target) {
         this.target = target;
+        this.capabilities = new Capabilities(target.name());
         this.publications = new Publications(target.slots());
         this.connection = new KeptConnection(target.jdbcUrl(), target);
         this.standbys = target.standbyUrls().stream()
@@ -55,11 +59,15 @@ public final class PostgresReader implements AutoCloseable {
     /** The state of the server, its slots and its publications. */
     public Reading<ServerFacts> read() {
         Reading<ServerFacts> facts = connection.attempt(open -> {
-            if (samples++ % TABLE_SIZES_EVERY == 0) {
+            List<TableName> tables = target.slots().stream()
+                    .flatMap(slot -> publications.tables(slot).stream())
+                    .toList();
+            if (samples++ % TABLE_SIZES_EVERY == 0 || !tables.equals(measured)) {
+                measured = tables;
                 readOutboxes(open);
             }
-            return new ServerReading(open, target, replies)
-                    .read(publications, Map.copyOf(outboxes), new RelayReading(open).read());
+            return new ServerReading(open, target, replies, capabilities)
+                    .read(publications, Map.copyOf(outboxes), new RelayReading(open).read(tables));
         });
         if (facts.value().filter(ServerFacts::inRecovery).isPresent()) {
             // It may have been the primary, and the name lead to another server by now.
@@ -102,13 +110,14 @@ public final class PostgresReader implements AutoCloseable {
      * @return false when there was nothing to note: it was known, is settled, or {@code outboxctl} has moved the slot
      * @throws SQLException when that cannot be
      */
-    public boolean keepEvents(String slot, Debt debt) throws SQLException {
+    public boolean keepEvents(ExpectedSlot slot, Debt debt) throws SQLException {
         Connection open = connection.open();
         open.setAutoCommit(false);
         try (Statement begin = open.createStatement();
-                PreparedStatement note = open.prepareStatement(ServerSql.KEEP_EVENTS)) {
+                PreparedStatement note =
+                        open.prepareStatement(publications.table(slot).rewriteOutbox(ServerSql.KEEP_EVENTS))) {
             begin.execute(ServerSql.BEGIN_TO_WRITE);
-            note.setString(1, slot);
+            note.setString(1, slot.slot());
             note.setString(2, debt.registered().toString());
             note.setString(3, debt.movedTo().map(Lsn::toString).orElse(null));
             try (ResultSet row = note.executeQuery()) {
@@ -133,7 +142,7 @@ public final class PostgresReader implements AutoCloseable {
     private void readOutboxes(Connection open) {
         for (ExpectedSlot slot : target.slots()) {
             try {
-                outboxes.put(slot.slot(), new TableReading(open).read(slot.table()));
+                outboxes.put(slot.slot(), new TableReading(open).read(publications.tables(slot)));
             } catch (SQLException e) {
                 if (!outboxes.containsKey(slot.slot())) {
                     LOG.warn(

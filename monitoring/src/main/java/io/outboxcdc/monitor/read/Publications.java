@@ -2,8 +2,10 @@ package io.outboxcdc.monitor.read;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.monitor.core.ExpectedSlot;
 import io.outboxcdc.monitor.core.PublicationFacts;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,6 +17,7 @@ import java.util.Map;
 final class Publications {
 
     private final Map<ExpectedSlot, Pipeline> pipelines = new HashMap<>();
+    private final Map<ExpectedSlot, List<TableId>> tables = new HashMap<>();
 
     Publications(List<ExpectedSlot> slots) {
         slots.forEach(slot -> pipelines.put(slot, slot.assumedPipeline()));
@@ -30,6 +33,21 @@ final class Publications {
 
     PublicationFacts read(Connection connection, ExpectedSlot slot, Pipeline pipeline) throws SQLException {
         pipelines.put(slot, pipeline);
-        return new PublicationFacts(pipeline, new CatalogReader(connection).read(pipeline, slot.tableId()));
+        PublicationFacts found =
+                new PublicationFacts(pipeline, new CatalogReader(connection).read(pipeline, slot.tableId()));
+        tables.put(slot, found.tables(slot));
+        return found;
+    }
+
+    /** A slot's outboxes as last read; never empty. */
+    List<TableName> tables(ExpectedSlot slot) {
+        return tables.getOrDefault(slot, List.of(slot.tableId())).stream()
+                .map(id -> new TableName(id.schema(), id.name()))
+                .toList();
+    }
+
+    /** The outbox whose registry tracks the slot. */
+    TableName table(ExpectedSlot slot) {
+        return tables(slot).get(0);
     }
 }

@@ -3,9 +3,14 @@ package io.outboxcdc.monitor.read;
 import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.monitor.core.Reading;
 import io.outboxcdc.monitor.core.RelayFacts;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** What waits for the polling relay, where {@code sql/65_polling.sql} was applied. */
@@ -17,26 +22,44 @@ final class RelayReading {
         this.connection = connection;
     }
 
-    /** Empty without the relay's tables. A failure costs this answer alone. */
-    Optional<Reading<RelayFacts>> read() {
+    /**
+     * The relay that is furthest behind; empty without relay tables. A failure affects only this answer.
+     *
+     * @param own the outboxes of the monitored slots; another service's relay need not be readable
+     */
+    Optional<Reading<RelayFacts>> read(List<TableName> own) {
         try {
             Queries queries = new Queries(connection);
-            Optional<Boolean> readable = queries.first(ServerSql.MAY_READ_RELAY, row -> row.getBoolean(1));
-            if (!readable.orElse(false)) {
-                return readable.map(denied -> Reading.unknown(
-                        "the monitor's user may not read the relay's tables; apply sql/65_polling.sql"));
+            List<Map.Entry<TableName, Boolean>> tables = queries.list(
+                    ServerSql.RELAY_TABLES,
+                    row -> Map.entry(new TableName(row.getString(1), row.getString(2)), row.getBoolean(3)));
+            List<RelayFacts> relays = new ArrayList<>();
+            for (Map.Entry<TableName, Boolean> table : tables) {
+                if (table.getValue()) {
+                    relays.add(read(queries, table.getKey()));
+                } else if (relays.isEmpty() && (own.isEmpty() || own.contains(table.getKey()))) {
+                    return Optional.of(Reading.unknown(
+                            "the monitor's user may not read the relay's tables; apply sql/65_polling.sql"));
+                }
             }
-            int shards = queries.list("SELECT count(*) FROM public.outbox_shard", row -> row.getInt(1))
-                    .get(0);
-            return queries.first(
-                    ServerSql.relay(shards),
-                    row -> Reading.known(new RelayFacts(
-                            row.getLong("waiting"),
-                            Math.max(0, row.getDouble("oldest")),
-                            row.getInt("attempts"),
-                            row.getInt("instances"))));
+            return relays.stream()
+                    .max(Comparator.comparingDouble(RelayFacts::oldestSeconds))
+                    .map(Reading::known);
         } catch (SQLException e) {
             return Optional.of(Reading.unknown(String.valueOf(e.getMessage())));
         }
+    }
+
+    private static RelayFacts read(Queries queries, TableName table) throws SQLException {
+        int shards = queries.list(
+                        "SELECT count(*) FROM " + table.related("shard").sql(), row -> row.getInt(1))
+                .get(0);
+        Queries.RowMapper<RelayFacts> mapper = row -> new RelayFacts(
+                row.getLong("waiting"),
+                Math.max(0, row.getDouble("oldest")),
+                row.getInt("attempts"),
+                row.getInt("instances"));
+        return queries.list(table.rewriteOutbox(ServerSql.relay(shards)), mapper)
+                .get(0);
     }
 }

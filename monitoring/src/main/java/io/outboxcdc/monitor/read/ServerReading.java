@@ -17,6 +17,8 @@ import io.outboxcdc.monitor.core.ServerFacts.Registration;
 import io.outboxcdc.monitor.core.ServerFacts.StandbySlot;
 import io.outboxcdc.monitor.core.ServerFacts.Wal;
 import io.outboxcdc.monitor.core.SlotFacts;
+import io.outboxcdc.monitor.read.Capabilities.Source;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -36,9 +38,11 @@ final class ServerReading {
     private final Queries queries;
     private final DatabaseTarget target;
     private final Replies replies;
+    private final Capabilities capabilities;
     private final int version;
 
-    ServerReading(Connection connection, DatabaseTarget target, Replies replies) throws SQLException {
+    ServerReading(Connection connection, DatabaseTarget target, Replies replies, Capabilities capabilities)
+            throws SQLException {
         this.connection = connection;
         this.queries = new Queries(connection);
         this.target = target;
@@ -47,19 +51,21 @@ final class ServerReading {
         if (version < ServerSql.LEAST_VERSION) {
             throw new SQLException("the server is PostgreSQL " + version + ", and 14 or newer is needed");
         }
+        this.capabilities = capabilities;
+        capabilities.probe(connection);
     }
 
     ServerFacts read(Publications source, Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay)
             throws SQLException {
         // First, so that a fault is never taken for one of the registration that has mended it meanwhile.
-        Map<String, Registration> registered = registered();
+        Map<String, Registration> registered = registered(source);
         // The slots before the heads: a slot that is read first can only be behind them.
         List<SlotRows.Row> rows = slots();
         Wal wal = wal();
         List<OpenWriter> writers = writers();
         Map<String, PublicationFacts> publications = source.read(connection);
         ServerSettings settings = new CatalogReader(connection).server();
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.SERVER);
+        try (PreparedStatement query = connection.prepareStatement(ServerSql.server(capabilities));
                 ResultSet row = query.executeQuery()) {
             row.next();
             Lsn head = Lsn.parse(row.getString("head"));
@@ -88,11 +94,14 @@ final class ServerReading {
         }
     }
 
-    private Map<String, Registration> registered() throws SQLException {
+    private Map<String, Registration> registered(Publications source) throws SQLException {
         Map<String, Registration> slots = new HashMap<>();
-        if (queries.first(ServerSql.MAY_READ_REGISTRY, row -> row.getBoolean(1)).orElse(false)) {
-            queries.list(ServerSql.REGISTERED, row -> Map.entry(row.getString(1), registration(row)))
-                    .forEach(slot -> slots.put(slot.getKey(), slot.getValue()));
+        for (ExpectedSlot expected : target.slots()) {
+            TableName table = source.table(expected);
+            if (new TableReading(connection).isReadable(table.related("slot"))) {
+                queries.first(table.rewriteOutbox(ServerSql.REGISTERED), ServerReading::registration, expected.slot())
+                        .ifPresent(found -> slots.put(expected.slot(), found));
+            }
         }
         return slots;
     }
@@ -106,12 +115,14 @@ final class ServerReading {
 
     private Optional<Promotion> promotion(int timeline) throws SQLException {
         Queries.RowMapper<Promotion> mapper = row -> new Promotion(Lsn.parse(row.getString(1)), row.getDouble(2));
-        return timeline == 1 ? Optional.empty() : queries.first(ServerSql.PROMOTION, mapper, timeline);
+        return timeline == 1 || !capabilities.has(Source.WAL_FILES) || !capabilities.has(Source.CONTROL_FILE)
+                ? Optional.empty()
+                : queries.first(ServerSql.PROMOTION, mapper, timeline);
     }
 
     private List<SlotRows.Row> slots() throws SQLException {
         Object expected = target.slots().stream().map(ExpectedSlot::slot).toArray(String[]::new);
-        return queries.list(ServerSql.slots(version), row -> SlotRows.read(row, replies), expected);
+        return queries.list(ServerSql.slots(capabilities), row -> SlotRows.read(row, replies), expected);
     }
 
     /** The logical slots of this database; one of the same name elsewhere is not the one that is expected. */
@@ -157,7 +168,7 @@ final class ServerReading {
     }
 
     private Wal wal() throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.WAL);
+        try (PreparedStatement query = connection.prepareStatement(ServerSql.wal(capabilities));
                 ResultSet row = query.executeQuery()) {
             row.next();
             WalVolume volume = WalVolume.of(target, row.getLong("bytes"));

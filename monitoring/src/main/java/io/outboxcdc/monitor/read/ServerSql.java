@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.read;
 
+import io.outboxcdc.monitor.read.Capabilities.Source;
 /**
  * The statements, for PostgreSQL 14 to 18. A role with {@code pg_monitor} may run all of them; none takes a lock that a
  * writer could wait for.
@@ -7,7 +8,6 @@ package io.outboxcdc.monitor.read;
 final class ServerSql {
 
     static final int LEAST_VERSION = 14;
-    private static final int DECODER_FILES_SINCE = 15;
 
     /** The ends of the WAL; on a standby what has been replayed. */
     private static final String HEADS = """
@@ -18,22 +18,16 @@ final class ServerSql {
 
     static final String HEAD = "SELECT h.head::text FROM (" + HEADS + ") h";
 
-    static final String SERVER = """
-            SELECT h.in_recovery, h.head::text AS head, h.flushed::text AS flushed,
-                (SELECT system_identifier::text FROM pg_control_system()) AS system_identifier,
-                pg_postmaster_start_time() AS started,
-                (SELECT checkpoint_lsn::text FROM pg_control_checkpoint()) AS checkpoint,
-                CASE WHEN h.in_recovery THEN (SELECT timeline_id FROM pg_control_checkpoint())
-                    ELSE ('x' || left(pg_walfile_name(h.head), 8))::bit(32)::int END AS timeline,
-                coalesce(current_setting('synchronized_standby_slots', true), '') AS standby_slots
-            FROM (""" + HEADS + ") h";
-
-    static final String MAY_READ_REGISTRY = mayRead("outbox_slot");
+    /** Takes a table; no row unless it exists and may be read. */
+    static final String READABLE = """
+            SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+            WHERE n.nspname = ? AND c.relname = ? AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
+            """;
 
     /** By way of JSON, since the table of older scripts lacks the last column. */
     static final String REGISTERED = """
             SELECT slot_name::text, registered_lsn::text, registered_at, (to_jsonb(r) ->> 'owes_events')::boolean
-            FROM public.outbox_slot r""";
+            FROM public.outbox_slot r WHERE slot_name = ?""";
 
     /** A commit must not wait for a standby, which may be the very fault. */
     static final String BEGIN_TO_WRITE = "SET TRANSACTION READ WRITE; SET LOCAL synchronous_commit = local";
@@ -53,13 +47,6 @@ final class ServerSql {
                 (SELECT max(modification) FROM pg_ls_waldir() WHERE name LIKE '%.history') AS time
                 FROM (SELECT ?::int AS id) t) p
             WHERE p.position IS NOT NULL AND p.time IS NOT NULL
-            """;
-
-    static final String WAL = """
-            SELECT (SELECT coalesce(sum(size), 0) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$') AS bytes,
-                (SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready') AS ready,
-                (SELECT coalesce(last_failed_time > coalesce(last_archived_time, '-infinity'), false)
-                    FROM pg_stat_archiver) AS archiver_failing
             """;
 
     static final String WRITERS = """
@@ -120,13 +107,18 @@ final class ServerSql {
             FROM root CROSS JOIN covered
             """.replace("$table", TABLE);
 
-    static final String MAY_READ_UPKEEP = "SELECT coalesce((" + mayRead("outbox_upkeep") + "), false)";
-
     /** Only where the upkeep of {@code sql/} was applied. */
     static final String MAKE_AHEAD = "SELECT extract(epoch FROM make_ahead) FROM public.outbox_upkeep";
 
-    /** No row without a polling relay. */
-    static final String MAY_READ_RELAY = mayRead("outbox_shard", "outbox_relay");
+    /** The outboxes that have the polling relay's tables, and whether those may be read. */
+    static final String RELAY_TABLES = """
+            SELECT n.nspname, left(s.relname, -length('_shard')), has_schema_privilege(n.oid, 'USAGE')
+                AND has_table_privilege(s.oid, 'SELECT') AND has_table_privilege(r.oid, 'SELECT') AS readable
+            FROM pg_class s JOIN pg_namespace n ON n.oid = s.relnamespace
+            JOIN pg_class r ON r.relnamespace = n.oid AND r.relname = (left(s.relname, -length('_shard')) || '_relay')::name
+            JOIN pg_attribute a ON a.attrelid = r.oid AND a.attname = 'alive_until'
+            WHERE s.relname LIKE '%_shard' ORDER BY readable DESC, 1, 2
+            """;
 
     /** In a transaction: its commit writes the message to disk, from where the slot reads it at once. */
     static final String HEARTBEAT = "SELECT pg_logical_emit_message(true, 'heartbeat', '')";
@@ -139,20 +131,47 @@ final class ServerSql {
 
     private ServerSql() {}
 
-    /** Whether tables of the schema public may be read; No row without them. */
-    private static String mayRead(String... tables) {
+    static String server(Capabilities server) {
+        String checkpointed = server.sql(Source.CONTROL_FILE, "(SELECT timeline_id FROM pg_control_checkpoint())", "1");
         return """
-                SELECT bool_and(has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'))
-                FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-                WHERE n.nspname = 'public' AND c.relname IN ('%s') HAVING count(*) > 0
-                """.formatted(String.join("', '", tables));
+                SELECT h.in_recovery, h.head::text AS head, h.flushed::text AS flushed, pg_postmaster_start_time() AS started,
+                    %s AS system_identifier, %s::text AS checkpoint, CASE WHEN h.in_recovery THEN %s ELSE %s END AS timeline,
+                    coalesce(current_setting('synchronized_standby_slots', true), '') AS standby_slots
+                FROM (%s) h
+                """.formatted(
+                server.sql(Source.IDENTIFIER, "(SELECT system_identifier::text FROM pg_control_system())", "''"),
+                server.sql(Source.CONTROL_FILE, "(SELECT checkpoint_lsn FROM pg_control_checkpoint())", "h.flushed"),
+                checkpointed,
+                server.sql(Source.TIMELINE, "('x' || left(pg_walfile_name(h.head), 8))::bit(32)::int", checkpointed),
+                HEADS);
+    }
+
+    static String wal(Capabilities server) {
+        return "SELECT (SELECT %s) AS bytes, (SELECT %s) AS ready, (SELECT %s) AS archiver_failing"
+                .formatted(
+                        server.sql(
+                                Source.WAL_FILES,
+                                "sum(size) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'",
+                                "greatest(max(h.head - restart_lsn), 0) FROM pg_replication_slots, (" + HEADS + ") h"),
+                        server.sql(
+                                Source.ARCHIVE_FILES,
+                                "count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'",
+                                "0"),
+                        server.sql(
+                                Source.ARCHIVER,
+                                "last_failed_time > coalesce(last_archived_time, '-infinity') FROM pg_stat_archiver",
+                                "false"));
     }
 
     /**
      * All slots; the monitor looks for the expected ones, and for whatever else holds WAL. The files are those of the expected
      * ones alone, whose names are the parameter: the folder of a slot that is dropped just then is an error.
      */
-    static String slots(int version) {
+    static String slots(Capabilities server) {
+        // A crash resets the counters. It also ends this session, whose start can therefore stand in for the reset
+        // time.
+        String session = "(SELECT backend_start AS stats_reset FROM pg_stat_activity WHERE pid = pg_backend_pid())";
+        String noCounters = "(SELECT NULL::name AS slot_name, 0 AS spill_bytes, 0 AS total_txns, now() AS stats_reset)";
         return """
                 SELECT s.slot_name, s.slot_type, coalesce(s.database, '') AS database,
                     s.active, coalesce(s.wal_status, '') AS wal_status, s.restart_lsn::text AS restart,
@@ -170,14 +189,16 @@ final class ServerSql {
                 FROM pg_replication_slots s CROSS JOIN to_jsonb(s) j
                 LEFT JOIN pg_stat_replication r ON r.pid = s.active_pid
                 LEFT JOIN pg_stat_activity a ON a.pid = s.active_pid
-                LEFT JOIN pg_stat_replication_slots d ON d.slot_name = s.slot_name
-                CROSS JOIN pg_stat_wal w
+                LEFT JOIN %s d ON d.slot_name = s.slot_name
+                CROSS JOIN %s w
                 CROSS JOIN (SELECT ?::text[] AS names) e
                 """.formatted(
-                        version >= DECODER_FILES_SINCE
+                        server.has(Source.SPILL_FILES)
                                 ? "CASE WHEN s.slot_type = 'logical' AND s.slot_name = ANY (e.names) THEN (SELECT coalesce(sum(size), 0)"
                                         + " FROM pg_ls_replslotdir(s.slot_name) WHERE name LIKE 'xid-%') END"
-                                : "NULL::bigint");
+                                : "NULL::bigint",
+                        server.sql(Source.SLOT_STATISTICS, "pg_stat_replication_slots", noCounters),
+                        server.sql(Source.WAL_STATISTICS, "pg_stat_wal", session));
     }
 
     /**

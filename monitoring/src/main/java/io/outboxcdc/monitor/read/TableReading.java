@@ -3,12 +3,15 @@ package io.outboxcdc.monitor.read;
 import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.monitor.core.OutboxFacts;
 import io.outboxcdc.monitor.core.OutboxFacts.Partition;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalDouble;
 
@@ -24,7 +27,24 @@ final class TableReading {
         this.connection = connection;
     }
 
-    OutboxFacts read(String table) throws SQLException {
+    /** The sum of a slot's outboxes, with the partition horizon of the one that runs out first. */
+    OutboxFacts read(List<TableName> tables) throws SQLException {
+        List<OutboxFacts> all = new ArrayList<>();
+        for (TableName table : tables) {
+            all.add(read(table));
+        }
+        OutboxFacts first = Collections.min(
+                all, Comparator.comparingDouble(facts -> facts.aheadRatio().orElse(Double.POSITIVE_INFINITY)));
+        return new OutboxFacts(
+                all.stream().mapToLong(OutboxFacts::estimatedRows).sum(),
+                all.stream().mapToLong(OutboxFacts::bytes).sum(),
+                first.partitions(),
+                first.aheadSeconds(),
+                first.makeAheadSeconds());
+    }
+
+    private OutboxFacts read(TableName name) throws SQLException {
+        String table = name.sql();
         long rows = 0;
         long bytes = 0;
         List<Partition> partitions = new ArrayList<>();
@@ -43,7 +63,7 @@ final class TableReading {
             }
         }
         OptionalDouble ahead = partitions.isEmpty() ? OptionalDouble.empty() : ahead(table);
-        return new OutboxFacts(rows, bytes, partitions, ahead, ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead());
+        return new OutboxFacts(rows, bytes, partitions, ahead, ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(name));
     }
 
     private OptionalDouble ahead(String table) throws SQLException {
@@ -52,11 +72,17 @@ final class TableReading {
                 .orElse(OptionalDouble.empty());
     }
 
-    private double makeAhead() throws SQLException {
-        Queries queries = new Queries(connection);
-        return queries.first(ServerSql.MAY_READ_UPKEEP, row -> row.getBoolean(1))
-                        .orElse(false)
-                ? queries.first(ServerSql.MAKE_AHEAD, row -> row.getDouble(1)).orElse(MAKE_AHEAD_SECONDS)
+    boolean isReadable(TableName table) throws SQLException {
+        return new Queries(connection)
+                .first(ServerSql.READABLE, row -> true, table.schema(), table.table())
+                .isPresent();
+    }
+
+    private double makeAhead(TableName table) throws SQLException {
+        return isReadable(table.related("upkeep"))
+                ? new Queries(connection)
+                        .first(table.rewriteOutbox(ServerSql.MAKE_AHEAD), row -> row.getDouble(1))
+                        .orElse(MAKE_AHEAD_SECONDS)
                 : MAKE_AHEAD_SECONDS;
     }
 }

@@ -232,7 +232,7 @@ public final class Sampler {
         List<Facts.Connector> all = connectors.getOrDefault(connector.cluster(), Map.of()).values().stream()
                 .map(ConnectorFacts::forChecks)
                 .toList();
-        return new Facts(connector.name(), all, Optional.empty(), Optional.empty());
+        return new Facts(connector.name(), all, Optional.empty(), sources.kafkaSettings(connector.cluster()));
     }
 
     private List<String> preflight(ServerFacts server, List<Observation> samples) {

@@ -83,7 +83,7 @@ final class ServerTrack {
         }
         started = Optional.of(facts.started());
         // One that the configuration names was meant, and is the one to expect also when it names none any more.
-        if (identifier.isEmpty() || target.systemIdentifier().equals(found) || isRegisteredSince(facts)) {
+        if (identifier.orElse("").isEmpty() || target.systemIdentifier().equals(found) || isRegisteredSince(facts)) {
             identifier = found;
         }
         if (identifier.equals(found)) {
@@ -145,7 +145,8 @@ final class ServerTrack {
     Optional<String> change() {
         Optional<String> wanted = target.systemIdentifier().or(() -> identifier);
         Optional<String> found = lastKnown.map(ServerFacts::systemIdentifier);
-        if (wanted.isEmpty() || found.isEmpty() || wanted.equals(found)) {
+        // The identifier is empty text where the server refuses to tell it.
+        if (wanted.orElse("").isEmpty() || found.orElse("").isEmpty() || wanted.equals(found)) {
             return Optional.empty();
         }
         return Optional.of("this is another server: its system identifier is " + found.get() + ", and " + wanted.get()

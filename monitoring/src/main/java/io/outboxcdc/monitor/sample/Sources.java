@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.sample;
 
+import io.outboxcdc.admin.kafka.KafkaCluster;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.Debt;
@@ -16,6 +17,7 @@ import io.outboxcdc.monitor.read.ConnectTarget;
 import io.outboxcdc.monitor.read.DatabaseTarget;
 import io.outboxcdc.monitor.read.GroupReader;
 import io.outboxcdc.monitor.read.KafkaReader;
+import io.outboxcdc.monitor.read.KafkaSettings;
 import io.outboxcdc.monitor.read.PostgresReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,7 @@ public final class Sources implements AutoCloseable {
     private final Map<String, ConnectTarget> targets = new LinkedHashMap<>();
     private final Map<String, ConnectReader> clusters = new LinkedHashMap<>();
     private final Map<String, KafkaReader> kafkas = new LinkedHashMap<>();
+    private final Map<String, KafkaSettings> kafkaSettings = new LinkedHashMap<>();
     private final Map<String, GroupReader> groups = new LinkedHashMap<>();
     private final Map<String, Map<String, ConnectorFacts>> watched = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
@@ -59,6 +62,7 @@ public final class Sources implements AutoCloseable {
             this.clusters.put(target.name(), new ConnectReader(target));
             if (!target.kafka().isEmpty()) {
                 kafkas.put(target.name(), new KafkaReader(target.kafka()));
+                kafkaSettings.put(target.name(), new KafkaSettings(target.kafka(), threads));
             }
             if (!target.groups().isEmpty()) {
                 groups.put(target.name(), new GroupReader(target.kafka(), target.groups()));
@@ -85,6 +89,10 @@ public final class Sources implements AutoCloseable {
         return Objects.requireNonNull(databases.get(slot.database()), slot.database())
                 .publication(slot, pipeline)
                 .value();
+    }
+
+    Optional<KafkaCluster> kafkaSettings(String cluster) {
+        return Optional.ofNullable(kafkaSettings.get(cluster)).flatMap(KafkaSettings::latest);
     }
 
     Map<String, ClusterReading> readClusters() {
@@ -144,6 +152,10 @@ public final class Sources implements AutoCloseable {
                 watched.computeIfAbsent(target.name(), unknown -> new ConcurrentHashMap<>());
         connectors.value().ifPresent(known::putAll);
         known.keySet().retainAll(target.connectors());
+        Objects.requireNonNull(kafkaSettings.get(target.name()))
+                .refresh(known.values().stream()
+                        .map(found -> Pipeline.of(found.config()))
+                        .toList());
         return new ClusterReading(
                 target, connectors, Optional.of(kafka.read(List.copyOf(known.values()))), lags.join());
     }
@@ -171,7 +183,7 @@ public final class Sources implements AutoCloseable {
     /** Notes in its database that a slot owes events; false when there was nothing to note. */
     public boolean keepEvents(ExpectedSlot slot, Debt debt) throws SQLException {
         return Objects.requireNonNull(databases.get(slot.database()), slot.database())
-                .keepEvents(slot.slot(), debt);
+                .keepEvents(slot, debt);
     }
 
     @Override

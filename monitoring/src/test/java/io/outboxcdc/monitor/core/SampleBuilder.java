@@ -608,7 +608,7 @@ public final class SampleBuilder {
                 name -> relations.add(new CatalogTable.Relation(TableId.parse(name), false, false, covered)));
         List<CatalogTable.Column> columns = Stream.of(
                         "id", "aggregate_type", "aggregate_id", "event_type", "payload", "headers")
-                .map(name -> new CatalogTable.Column(name, "text", 'S', false, false, false, true))
+                .map(name -> new CatalogTable.Column(name, "text", 'S', false, false, false, false, true))
                 .toList();
         Catalog catalog = new Catalog(
                 "shop",

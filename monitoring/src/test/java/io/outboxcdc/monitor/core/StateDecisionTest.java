@@ -292,6 +292,7 @@ class StateDecisionTest {
                 .containsSubsequence(
                         "Stop the connector",
                         "DROP TABLE public.outbox; ALTER PUBLICATION outbox ADD TABLE public.outbox;",
+                        "30_publication.sql",
                         "start the connector");
     }
 

@@ -118,6 +118,7 @@ public final class CatalogReader {
                 row.getString("attname"),
                 row.getString("type"),
                 row.getString("typcategory").charAt(0),
+                row.getBoolean("user_type"),
                 row.getBoolean("atthasdef"),
                 row.getBoolean("identity"),
                 row.getBoolean("generated"),

@@ -65,7 +65,7 @@ final class CatalogSql {
 
     static final String COLUMNS = """
             SELECT a.attrelid, a.attname, format_type(coalesce(nullif(t.typbasetype, 0), t.oid), NULL) AS type, t.typcategory,
-                a.atthasdef, a.attidentity <> '' AS identity, a.attgenerated <> '' AS generated,
+                t.typtype IN ('e', 'd') AS user_type, a.atthasdef, a.attidentity <> '' AS identity, a.attgenerated <> '' AS generated,
                 coalesce(a.attnum = ANY (m.prattrs),
                     a.attgenerated::text IN ('', (SELECT to_jsonb(pub) ->> 'pubgencols' FROM pub))) AS published
             FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid

@@ -34,12 +34,14 @@ public record CatalogTable(
      *
      * @param type as {@code format_type} writes it, without modifiers; for a domain, the base type
      * @param category the type's {@code pg_type.typcategory}
+     * @param userType whether it is an enum or a domain
      * @param published false when a column list omits it, or when it is generated and pgoutput does not send it
      */
     public record Column(
             String name,
             String type,
             char category,
+            boolean userType,
             boolean hasDefault,
             boolean identity,
             boolean generated,

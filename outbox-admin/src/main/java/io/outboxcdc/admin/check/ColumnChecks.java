@@ -16,9 +16,14 @@ import java.util.Set;
 /** Whether a table has the columns that its router reads, in types that it accepts. */
 record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findings out) {
 
+    private static final String DROPPED_TYPES = "DroppedTypeConverter";
     private static final Set<String> INTEGERS = Set.of("smallint", "integer", "bigint");
 
     void run() {
+        table.columns().stream()
+                .filter(column -> column.published()
+                        && pipeline.excludedBy(table.id(), column.name()).isEmpty())
+                .forEach(this::decodable);
         for (ColumnRole role : ColumnRole.values()) {
             if (router.requires(role)) {
                 find(role.option(), router.candidates(role)).ifPresent(column -> check(role, column));
@@ -71,10 +76,43 @@ record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findin
         }
     }
 
+    /** Debezium fails on these values before the router can turn the row into a dead letter. */
+    private void decodable(Column column) {
+        String found = "column " + column.name() + " of " + out.object() + " is " + column.type();
+        String fix = "Reject such values with a CHECK constraint, or leave the column out of the publication.";
+        boolean precise =
+                pipeline.settings().keyword("decimal.handling.mode", "precise").equals("precise");
+        if (column.type().matches("numeric(\\[])?") && precise) {
+            out.warn(
+                    "decimal.handling.mode",
+                    found + ": NaN or Infinity stops the task",
+                    "Set decimal.handling.mode=string.");
+        } else if (column.type().equals("time with time zone")) {
+            out.warn("COLUMN_UNDECODABLE", found + ": the value 24:00 stops the task", fix);
+        } else if (column.type().equals("interval")) {
+            out.warn("COLUMN_UNDECODABLE", found + ": a value above 2^31 hours stops the task", fix);
+        }
+    }
+
+    private List<String> converters() {
+        return pipeline.settings().list("converters").stream()
+                .map(name -> pipeline.settings().plugin(name + ".type"))
+                .toList();
+    }
+
     private void reachesRouter(Column column) {
         String subject = "column " + column.name() + " of " + out.object();
         pipeline.excludedBy(table.id(), column.name())
                 .ifPresent(key -> report(key, key + " removes " + subject, "Allow the column."));
+        if (column.userType()
+                && !pipeline.usesOutboxConnector()
+                && !converters().contains(DROPPED_TYPES)) {
+            out.warn(
+                    "converters",
+                    subject + " is an enum or a domain: dropping that type while rows are in the slot stops the task",
+                    "Use OutboxConnector, or set converters=dropped and dropped.type=io.outboxcdc.router."
+                            + DROPPED_TYPES + ".");
+        }
         String unknown = "include.unknown.datatypes";
         if (column.category() == 'C' && !pipeline.settings().flag(unknown, false)) {
             report("COLUMN_TYPE", "Debezium omits " + subject + ", which has a composite type", "Use text or jsonb.");
@@ -88,15 +126,6 @@ record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findin
                     "COLUMN_TYPE",
                     subject + " is a large object: Kafka would receive its number, not its content",
                     "Use text, jsonb or bytea. In Hibernate, remove @Lob.");
-        } else if (column.type().equals("numeric")
-                && !part.equals("header")
-                && pipeline.settings()
-                        .keyword("decimal.handling.mode", "precise")
-                        .equals("precise")) {
-            out.warn(
-                    "decimal.handling.mode",
-                    subject + " is numeric, which JSON carries as Base64",
-                    "Set decimal.handling.mode=string.");
         }
         ConverterChecks.column(pipeline, part, column.type(), out);
     }
@@ -119,6 +148,6 @@ record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findin
         ConnectorSettings settings = pipeline.settings();
         boolean first = settings.list("transforms").indexOf(router.alias())
                 == pipeline.routers().indexOf(router);
-        out.errorIf(first && settings.list("converters").isEmpty(), code, problem, fix);
+        out.errorIf(first && converters().stream().allMatch(DROPPED_TYPES::equals), code, problem, fix);
     }
 }

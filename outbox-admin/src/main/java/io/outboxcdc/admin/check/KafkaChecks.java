@@ -40,14 +40,14 @@ final class KafkaChecks {
     /** Reported for every connector: a worker with exactly-once enabled runs every connector in transactions. */
     private static void transactions(Pipeline pipeline, KafkaCluster kafka, Findings out) {
         String atLeastOnce = "workers with exactly.once.source.support=disabled and the at-least-once configuration.";
-        if (kafka.transactionVersion() >= 2) {
+        // OutboxConnector avoids the race by flushing the producer before each commit.
+        if (kafka.transactionVersion() >= 2 && !pipeline.usesOutboxConnector()) {
             out.add(
                     pipeline.requiresExactlyOnce() ? Finding.Level.WARNING : Finding.Level.INFO,
                     "TRANSACTION_VERSION",
                     "the brokers use transaction.version=" + kafka.transactionVersion()
                             + ": with exactly-once, a race in the producer's commit can hang the task and duplicate events",
-                    "Run kafka-features downgrade --feature transaction.version=1 and restart the task, or use "
-                            + atLeastOnce);
+                    "Use io.outboxcdc.router.OutboxConnector, transaction.version=1, or " + atLeastOnce);
         }
         if (kafka.metadataLevel() >= METADATA_4_3 && kafka.metadataLevel() <= METADATA_4_4) {
             out.warn(

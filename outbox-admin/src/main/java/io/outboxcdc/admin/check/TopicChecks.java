@@ -113,7 +113,7 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
             boolean handled = exists
                     && pipeline.isEventTopic(name)
                     && !pipeline.deadLetterTopics().isEmpty()
-                    && pipeline.settings().plugin("connector.class").startsWith("Outbox");
+                    && pipeline.usesOutboxConnector();
             out.errorIf(
                     ofRouter.isPresent() && !handled,
                     "TOPIC_MAX_MESSAGE_BYTES",

@@ -157,6 +157,10 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
         return !settings.text(setting).equals(other.settings.text(setting));
     }
 
+    public boolean usesOutboxConnector() {
+        return settings.plugin("connector.class").matches("Outbox(Connector)?");
+    }
+
     public boolean requiresExactlyOnce() {
         return settings.keyword("exactly.once.support", "requested").equals("required");
     }

@@ -122,8 +122,8 @@ class DatabaseChecksTest {
     private static List<CatalogTable> table(boolean ofRelay) {
         List<Column> columns = new ArrayList<>();
         Stream.of("id", "aggregate_type", "aggregate_id", "event_type", "payload", "headers")
-                .forEach(name -> columns.add(new Column(name, "text", 'S', false, false, false, true)));
-        columns.add(new Column("created_at", "timestamp with time zone", 'D', true, false, false, false));
+                .forEach(name -> columns.add(new Column(name, "text", 'S', false, false, false, false, true)));
+        columns.add(new Column("created_at", "timestamp with time zone", 'D', false, true, false, false, false));
         return List.of(new CatalogTable(
                 List.of(new Relation(OUTBOX, false, true, true)), columns, Optional.empty(), ofRelay, true, List.of()));
     }

@@ -47,12 +47,13 @@ class KafkaChecksTest {
     }
 
     @Test
-    void warnsOfTransactionVersionTwo() {
+    void warnsOfTransactionVersionTwoOnlyWithTheStockConnector() {
         transactions = 2;
 
-        assertThat(findings())
+        assertThat(findings()).isEmpty();
+        assertThat(findings("connector.class=PostgresConnector"))
                 .extracting(Finding::code, Finding::severity)
-                .containsExactly(tuple("TRANSACTION_VERSION", Finding.Level.WARNING));
+                .contains(tuple("TRANSACTION_VERSION", Finding.Level.WARNING));
     }
 
     @ParameterizedTest

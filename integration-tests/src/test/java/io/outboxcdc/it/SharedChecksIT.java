@@ -1,0 +1,211 @@
+package io.outboxcdc.it;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.monitor.alert.AlertRule;
+import io.outboxcdc.monitor.config.ConfigurationReader;
+import io.outboxcdc.stack.PostgresAddress;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** {@code deploy} and the monitor report the same findings on a running pipeline with two outboxes. */
+@Tag("full")
+class SharedChecksIT {
+
+    private static final Duration SOON = Duration.ofMinutes(3);
+    private static final ConnectorVariant TENANTS = ConnectorVariant.named("tenants")
+            .with("table.include.list", "t\\d\\.outbox")
+            .with("transforms.outbox.table.include.list", "t\\d\\.outbox")
+            .with("topic.heartbeat.prefix", "beat");
+
+    @TempDir
+    private static Path folder;
+
+    private static SharedPipeline pipeline;
+    private static OutboxTable database;
+    private static SlotMonitor monitor;
+
+    @BeforeAll
+    static void start() throws Exception {
+        pipeline = SharedPipeline.startWithoutConnector();
+        database = new OutboxTable(pipeline.stack().postgres());
+        database.execute("""
+                ALTER ROLE outbox_monitor PASSWORD 'monitor';
+                CREATE SCHEMA t1; CREATE SCHEMA t2;
+                CREATE TABLE t1.outbox (LIKE public.outbox) PARTITION BY RANGE (created_at);
+                CREATE TABLE t1.rest PARTITION OF t1.outbox DEFAULT;
+                CREATE TABLE t2.outbox (LIKE public.outbox);
+                CREATE PUBLICATION tenants FOR TABLE t1.outbox, t2.outbox WITH (publish = 'insert', publish_via_partition_root)
+                """);
+        database.execute("SELECT pg_create_logical_replication_slot('tenants', 'pgoutput')");
+        assertThat(deploy(0, "tenants", TENANTS)).contains("Connector tenants delivers");
+        List<String> settings = List.of(
+                "sample.interval=500ms",
+                "http.port=0",
+                "state.file=" + folder.resolve("state.json"),
+                "action.restart=off",
+                "databases=shop",
+                "database.shop.jdbc.url=" + jdbcUrl(),
+                "database.shop.password=monitor",
+                "database.shop.slots=tenants",
+                "database.shop.slot.tenants.table=t1.outbox",
+                "database.shop.slot.tenants.connector=main/tenants",
+                "connect.clusters=main",
+                "connect.main.url=" + pipeline.stack().connectUrl(),
+                "connect.main.kafka.bootstrap.servers=" + pipeline.stack().bootstrapServers());
+        monitor = SlotMonitor.start(ConfigurationReader.read(
+                Files.write(folder.resolve("monitor.properties"), settings), Map.of(), AlertRule.names()));
+    }
+
+    @AfterAll
+    static void stop() {
+        if (monitor != null) {
+            monitor.close();
+        }
+        if (pipeline != null) {
+            pipeline.close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PUBLICATION_ROW_FILTER    | t2.outbox | ALTER PUBLICATION tenants SET TABLE t1.outbox, t2.outbox WHERE (length(aggregate_id) > 5)
+            TABLE_NOT_LOGGED          | t1.rest   | ALTER TABLE t1.rest SET UNLOGGED
+            PUBLICATION_WITHOUT_TABLE | t2.outbox | ALTER PUBLICATION tenants DROP TABLE t2.outbox
+            """)
+    void bothReportLostEventsAndTheirFixRepairsIt(String code, String object, String fault) throws Exception {
+        database.execute(fault);
+
+        String[] finding =
+                line(deploy(1, "tenants", TENANTS, "--dry-run"), code).split("\\. To do: ", 2);
+
+        assertThat(finding[0]).contains(object);
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(detail().at("/slots/0").toString())
+                        .contains("PUBLICATION_BROKEN", finding[0], finding[1]));
+        database.execute(finding[1].substring(finding[1].indexOf("ALTER")));
+        await().atMost(SOON)
+                .untilAsserted(
+                        () -> assertThat(detail().at("/slots/0/state").asText()).isEqualTo("OK"));
+    }
+
+    @Test
+    void bothReportATopicThatRejectsLargeRecords() throws Exception {
+        try (Admin admin =
+                Admin.create(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()))) {
+            admin.createTopics(List.of(new NewTopic("outbox.event.small", 1, (short) 1)
+                            .configs(Map.of("max.message.bytes", "65536"))))
+                    .all()
+                    .get();
+        }
+
+        await().atMost(SOON)
+                .until(() -> detail().at("/databases/0/preflight").toString().contains("outbox.event.small"));
+
+        assertThat(detail().at("/databases/0/preflight").toString())
+                .contains(line(deploy(0, "tenants", TENANTS, "--dry-run"), "TOPIC_MAX_MESSAGE_BYTES"));
+    }
+
+    @Test
+    void aSecondServiceIsToldToTakeItsOwnNameAndPrefix() throws Exception {
+        ConnectorVariant billing = ConnectorVariant.named("billing").with("topic.prefix", "tenants");
+        await().atMost(SOON)
+                .until(() -> pipeline.stack().connect().offsets("tenants").isPresent());
+        // Paused, so that the new slot stays ahead of the first service's offset.
+        pipeline.stack().connect().pause("tenants");
+        try {
+            await().atMost(SOON)
+                    .until(() -> pipeline.stack()
+                            .connect()
+                            .status("tenants")
+                            .orElseThrow()
+                            .tasks()
+                            .get(0)
+                            .state()
+                            .equals("PAUSED"));
+            billing.createTable(database, "jsonb");
+
+            assertThat(deploy(1, "billing", billing)).contains("[TOPIC_PREFIX_SHARED] connector tenants");
+            assertThat(deploy(1, "tenants", billing))
+                    .contains("[CONNECTOR_NAME_TAKEN]", "[OFFSET_GAP]", "--connector")
+                    .doesNotContain("DELETE");
+        } finally {
+            pipeline.stack().connect().resume("tenants");
+        }
+    }
+
+    /** The producer waits forever for a partition that does not exist, while the task stays RUNNING and holds its slot. */
+    @Test
+    void aStalledConnectorIsNotSaidToDeliver() throws Exception {
+        ConnectorVariant stalled = ConnectorVariant.named("stalled")
+                .with("connector.class", "io.debezium.connector.postgresql.PostgresConnector")
+                .with("transforms.outbox.table.fields.additional.placement", "shard:partition");
+        stalled.createTable(database, "jsonb");
+        database.execute("ALTER TABLE stalled ADD shard int");
+        database.execute(
+                "INSERT INTO stalled (id, aggregate_type, aggregate_id, payload, shard) VALUES (gen_random_uuid(), 'stalled', '1', '{}', 99)");
+        stalled.deploy(pipeline.stack().connect());
+        await().atMost(SOON).until(() -> database.slotIsRead("stalled"));
+
+        assertThat(deploy(1, "stalled", stalled))
+                .contains("No change", "[DELIVERY_STALLED]")
+                .doesNotContain("stalled delivers");
+    }
+
+    private static String line(String output, String code) {
+        assertThat(output).contains("[" + code + "]");
+        return output.substring(output.indexOf("[" + code + "]"))
+                .lines()
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static String deploy(int exit, String name, ConnectorVariant variant, String... more) throws Exception {
+        Path file = Files.writeString(folder.resolve("connector.json"), variant.json());
+        Stream<String> arguments = Stream.of(
+                "deploy",
+                file.toString(),
+                "--connector=" + name,
+                "--connect-url=" + pipeline.stack().connectUrl(),
+                "--jdbc-url=" + jdbcUrl() + "?user=outbox_monitor",
+                "--bootstrap-servers=" + pipeline.stack().bootstrapServers());
+        Outboxctl run = Outboxctl.startWith(
+                Map.of("PGPASSWORD", "monitor"),
+                Stream.concat(arguments, Stream.of(more)).toArray(String[]::new));
+        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exit);
+        return run.everything();
+    }
+
+    private static String jdbcUrl() {
+        PostgresAddress postgres = pipeline.stack().postgres();
+        return "jdbc:postgresql://%s:%d/%s".formatted(postgres.host(), postgres.port(), postgres.database());
+    }
+
+    private static JsonNode detail() throws IOException {
+        try (InputStream detail =
+                URI.create(monitor.url() + "api/detail").toURL().openStream()) {
+            return new ObjectMapper().readTree(detail);
+        }
+    }
+}
