@@ -16,17 +16,23 @@ import io.outboxcdc.cli.up.UpCommand;
 import io.outboxcdc.cli.verify.VerifyCommand;
 import io.outboxcdc.service.DriverLog;
 import io.outboxcdc.service.PostgresUrl;
+import io.outboxcdc.service.Values;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +42,7 @@ import java.util.regex.Pattern;
 /** Entry point of the command line. */
 @Command(
         name = "outboxctl",
-        description = "Runs and looks after an outbox pipeline: PostgreSQL, Debezium, Kafka.",
+        description = "Deploys, checks and repairs a PostgreSQL outbox pipeline with Debezium and Kafka.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         versionProvider = BuildVersion.class,
@@ -59,6 +65,14 @@ public final class Outboxctl {
 
     /** Where the part of an argument begins that may hold a password. */
     private static final Pattern ADDRESS = Pattern.compile("(?i)://|password=");
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
+            description = "Connection settings (default: OUTBOXCTL_CONFIG).")
+    @Nullable
+    Path config;
 
     private Outboxctl() {}
 
@@ -96,8 +110,9 @@ public final class Outboxctl {
 
     static CommandLine commandLine(Map<String, String> environment, Interruption interruption) {
         return new CommandLine(new Outboxctl(), new Invocation(environment, interruption))
-                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionStrategy(Outboxctl::executeEscaped)
+                .registerConverter(Duration.class, Outboxctl::duration)
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(Outboxctl::explain)
                 .setExecutionExceptionHandler(new ErrorReport(interruption));
     }
@@ -111,6 +126,15 @@ public final class Outboxctl {
         CommandLine root = parsed.commandSpec().commandLine();
         root.setOut(TerminalText.escaping(root.getOut())).setErr(TerminalText.escaping(root.getErr()));
         return new CommandLine.RunLast().execute(parsed);
+    }
+
+    /** A bare number is seconds. */
+    private static Duration duration(String text) {
+        try {
+            return Values.duration(text.matches("\\d+") ? text + "s" : text);
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
     }
 
     /** The one line that matters, not the page of help that picocli would print below it. */

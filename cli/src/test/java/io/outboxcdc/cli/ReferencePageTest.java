@@ -25,7 +25,7 @@ class ReferencePageTest {
         }
 
         assertThat(PAGE)
-                .as("write it anew with: mvn test -pl cli -am -Ddocs.write=true"
+                .as("regenerate it with: mvn test -pl cli -am -Ddocs.write=true"
                         + " -Dtest=ReferencePageTest -Dsurefire.failIfNoSpecifiedTests=false")
                 .content()
                 .isEqualTo(expected);
@@ -36,13 +36,23 @@ class ReferencePageTest {
         StringBuilder page = new StringBuilder("""
                 # outboxctl
 
-                Exit codes: 0 when all went well, 1 when something failed, 2 when the arguments were wrong, 130 when it was
-                interrupted before it could end in order. `verify` has two more. What went wrong is said on the error stream.
+                Exit codes: 0 success, 1 failure, 2 invalid arguments, 130 interrupted. `verify` has two more. Errors go to stderr.
 
-                `up` prints one line `NAME=value` each, as a shell takes it, for `JDBC_URL` (with the password of the embedded
-                database, never with that of a given one), `KAFKA_BOOTSTRAP_SERVERS`, `CONNECT_URL`, `POSTGRES_PID` (not with
-                `--jdbc-url`), `KAFKA_PID`, `CONNECT_PID` and `MONITOR_URL`, where the slot monitor's page is. `demo` prints the
-                last one on the error stream once the first event has arrived, unless it ends by itself. Both print alerts there.
+                Connection settings come from flags, then the environment, then the properties file of `--config`.
+                `demo` and `up` take addresses only from flags.
+
+                | Flag | Environment | File |
+                | --- | --- | --- |
+                | `--jdbc-url` | `JDBC_URL`, `PGUSER`, `PGPASSWORD`; without any URL, `PGHOST`, `PGPORT`, `PGDATABASE` | `jdbc.url`, `jdbc.user`, `jdbc.password` |
+                | `--bootstrap-servers`, `--kafka-config` | `KAFKA_BOOTSTRAP_SERVERS` | `kafka.<client property>` |
+                | `--connect-url`, `--connect-user` | `CONNECT_URL`, `CONNECT_USER`, `CONNECT_PASSWORD` | `connect.url`, `connect.user`, `connect.password` |
+
+                Durations: `30s`, `90min`, `1h30m`, `PT1H`. Times: `2026-01-05T08:00:00Z`, `2026-01-05 08:00:00+00`,
+                `2026-01-05` (midnight UTC), or an age such as `24h`.
+
+                `up` prints shell assignments for `JDBC_URL` (with a password only for the embedded database),
+                `KAFKA_BOOTSTRAP_SERVERS`, `CONNECT_URL`, `MONITOR_URL`, `POSTGRES_PID` (embedded only), `KAFKA_PID` and `CONNECT_PID`.
+                `demo` without `--exit` prints `MONITOR_URL` to stderr after the first event. Both print alerts to stderr.
                 """);
         section(page, root);
         return page.toString();

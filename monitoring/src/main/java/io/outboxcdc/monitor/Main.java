@@ -2,17 +2,20 @@ package io.outboxcdc.monitor;
 
 import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
+import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.Program;
+
+import java.util.List;
 
 /** Starts the monitor from its configuration file. */
 public final class Main {
 
     private Main() {}
 
-    /** Takes one argument, the configuration file, and runs until it is stopped. */
+    /** Takes a configuration file or connection flags, and runs until it is stopped. */
     public static void main(String[] arguments) throws InterruptedException {
-        Program.run("slot-monitor.jar", arguments, file -> {
-            SlotMonitor monitor = SlotMonitor.start(ConfigurationReader.read(file, System.getenv(), AlertRule.names()));
+        Program.run("slot-monitor.jar", arguments, List.of(Endpoint.values()), file -> {
+            SlotMonitor monitor = SlotMonitor.start(ConfigurationReader.read(file, AlertRule.names()));
             return new Program.Running("The slot monitor runs at " + monitor.url(), monitor::close);
         });
     }

@@ -1,26 +1,29 @@
 package io.outboxcdc.relay;
 
 import io.outboxcdc.relay.config.ConfigurationReader;
+import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.Program;
 import org.apache.kafka.common.KafkaException;
 
 import java.io.IOException;
+import java.util.List;
 
 /** Starts the relay from its configuration file. */
 public final class Main {
 
     private Main() {}
 
-    /** Takes one argument, the configuration file, and runs until it is stopped. */
+    /** Takes a configuration file or connection flags, and runs until it is stopped. */
     public static void main(String[] arguments) throws InterruptedException {
-        Program.run("polling-relay.jar", arguments, file -> {
-            try {
-                PollingRelay relay = PollingRelay.start(ConfigurationReader.read(file, System.getenv()));
-                return new Program.Running(
-                        "The relay runs; its metrics are at " + relay.url() + "metrics", relay::close);
-            } catch (KafkaException e) {
-                throw new IOException(e.getMessage(), e);
-            }
-        });
+        Program.run(
+                "polling-relay.jar", arguments, List.of(Endpoint.JDBC_URL, Endpoint.KAFKA_BOOTSTRAP_SERVERS), file -> {
+                    try {
+                        PollingRelay relay = PollingRelay.start(ConfigurationReader.read(file));
+                        return new Program.Running(
+                                "The relay runs; its metrics are at " + relay.url() + "metrics", relay::close);
+                    } catch (KafkaException e) {
+                        throw new IOException(e.getMessage(), e);
+                    }
+                });
     }
 }

@@ -4,13 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.MalformedInputException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -26,17 +24,19 @@ import java.util.regex.Pattern;
  */
 public final class ConfigurationFile {
 
-    /** Some editors begin a file with it; it would become a part of the first key. */
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
-
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:([^}]*)}");
 
     private final String name;
     private final Map<String, String> entries = new TreeMap<>();
-    private final List<String> problems = new ArrayList<>();
+    private final Set<String> problems = new LinkedHashSet<>();
 
-    private ConfigurationFile(String name) {
+    private final Map<String, String> raw;
+    private final Map<String, String> environment;
+
+    private ConfigurationFile(String name, Map<String, String> raw, Map<String, String> environment) {
         this.name = name;
+        this.raw = Map.copyOf(raw);
+        this.environment = Map.copyOf(environment);
     }
 
     /**
@@ -48,17 +48,14 @@ public final class ConfigurationFile {
     public static ConfigurationFile read(Path file, Map<String, String> environment) throws ConfigurationException {
         OnceEach found = new OnceEach();
         try {
-            String text = Files.readString(file);
-            found.load(new StringReader(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text));
-        } catch (MalformedInputException e) {
-            throw unreadable(file, "it has bytes that are not UTF-8; save it as UTF-8");
+            found.load(new StringReader(TextFile.read(file)));
         } catch (IOException | IllegalArgumentException e) {
             throw unreadable(file, "it cannot be read: " + e.getMessage());
         }
         Map<String, String> raw = new HashMap<>();
         found.stringPropertyNames().forEach(key -> raw.put(key, found.getProperty(key)));
         ConfigurationFile read = of(file.toString(), raw, environment);
-        found.repeated.forEach(key -> read.problem(key + " is there more than once; leave one of them"));
+        found.repeated.forEach(key -> read.problem(key + " is set more than once; keep one entry"));
         return read;
     }
 
@@ -85,7 +82,7 @@ public final class ConfigurationFile {
 
     /** As {@link #read}, of entries that were read before. */
     public static ConfigurationFile of(String name, Map<String, String> raw, Map<String, String> environment) {
-        ConfigurationFile file = new ConfigurationFile(name);
+        ConfigurationFile file = new ConfigurationFile(name, raw, environment);
         raw.forEach((key, value) -> file.entries.put(key, file.resolve(key, value.strip(), environment)));
         return file;
     }
@@ -93,6 +90,25 @@ public final class ConfigurationFile {
     /** All entries; the order is that of their keys. */
     public Map<String, String> entries() {
         return Collections.unmodifiableMap(entries);
+    }
+
+    public Map<String, String> environment() {
+        return environment;
+    }
+
+    /** Whether an option has a value that is not blank. */
+    public boolean has(String key) {
+        return !entries.getOrDefault(key, "").isBlank();
+    }
+
+    /** Sets an option from another source, such as a flag. */
+    public void set(String key, String value) {
+        entries.put(key, value);
+    }
+
+    /** Whether the option's value is written in the file as it is. */
+    boolean isLiteral(String key) {
+        return raw.getOrDefault(key, "").strip().equals(entries.get(key));
     }
 
     /** The entries whose keys begin with a prefix, without it. */
@@ -113,7 +129,7 @@ public final class ConfigurationFile {
 
     /** An entry that is no option, and the known key that was meant by it. */
     public void unknown(String key, Collection<String> known) {
-        problem(key + " is not an option here"
+        problem(key + " is not a known option"
                 + NearestName.of(key, known)
                         .map(found -> "; did you mean " + found + "?")
                         .orElse(""));
@@ -126,7 +142,7 @@ public final class ConfigurationFile {
      */
     public void throwIfWrong() throws ConfigurationException {
         if (!problems.isEmpty()) {
-            throw new ConfigurationException("The configuration " + name, problems);
+            throw new ConfigurationException("The configuration " + name, List.copyOf(problems));
         }
     }
 

@@ -1,34 +1,140 @@
 package io.outboxcdc.service;
 
-import java.util.Arrays;
-import java.util.regex.Pattern;
+import org.postgresql.Driver;
+import org.postgresql.PGProperty;
 
-/** An address as PostgreSQL's JDBC driver takes it. It is shown where the database cannot be reached. */
-public final class PostgresUrl {
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * A PostgreSQL connection URL, parsed by the JDBC driver.
+ *
+ * @param servers each as {@code host:port}
+ * @param database empty for the driver's default, the user name
+ * @param parameters driver parameters, including {@code user} and {@code password}
+ */
+public record PostgresUrl(List<String> servers, String database, Map<String, String> parameters) {
+    private static final String FORM =
+            "jdbc:postgresql://host:port/database?user=... or postgresql://user@host:port/database";
+
+    /** The driver takes credentials before the host for part of the host name, and quotes that in errors. */
+    private static final Pattern WITH_PASSWORD =
+            Pattern.compile("(?i)password=|^jdbc:postgresql://[^?]*@|^postgres(ql)?://[^/:]*:[^?]*@");
+
+    public PostgresUrl {
+        servers = List.copyOf(servers);
+        parameters = Collections.unmodifiableMap(new TreeMap<>(parameters));
+    }
 
     /**
-     * As a parameter, and in front of the host as in other tools' URLs: the driver takes all of that for the name of the host,
-     * which its errors tell. An {@code @} in the parameters is a part of some users' names.
+     * Parses a JDBC URL or a libpq URI.
+     *
+     * @param environment its libpq variables supply what the URL omits; for a JDBC URL, only credentials and TLS settings
+     * @throws IllegalArgumentException with a message that does not quote the URL
      */
-    private static final Pattern WITH_PASSWORD = Pattern.compile("(?i)password=|^jdbc:postgresql://[^?]*@");
+    public static PostgresUrl parse(String text, Map<String, String> environment) {
+        // Tools such as docker --env-file keep the quotes of NAME='value'.
+        String given = text.strip().replaceFirst("^(['\"])(.*)\\1$", "$2");
+        String url = Libpq.toJdbcUrl(given, environment).orElse(given);
+        Properties defaults = new Properties();
+        // A default password keeps the driver from reading .pgpass here.
+        defaults.setProperty("password", "");
 
-    private PostgresUrl() {}
+        defaults.putAll(Libpq.credentialsAndTls(environment));
+        Properties parsed = byDriver(url, defaults);
+        String[] hosts = parsed.getProperty("PGHOST", "").split(",", -1);
+        String[] ports = parsed.getProperty("PGPORT", "").split(",", -1);
+        Map<String, String> parameters = new TreeMap<>();
+        parsed.stringPropertyNames().forEach(name -> parameters.put(name, parsed.getProperty(name)));
+        parameters.keySet().removeAll(Set.of("PGHOST", "PGPORT", "PGDBNAME"));
+        parameters.replace("password", "", defaults.getProperty("password"));
+        parameters.remove("password", "");
+        return new PostgresUrl(
+                IntStream.range(0, hosts.length)
+                        .mapToObj(i -> hosts[i] + ":" + ports[i])
+                        .toList(),
+                parsed.getProperty("PGDBNAME", ""),
+                parameters);
+    }
 
-    /** Whether somebody has written a password into it. */
+    /** Whether the text, which need not be a valid URL, appears to contain a password. */
     public static boolean hasPassword(String url) {
         return WITH_PASSWORD.matcher(url).find();
     }
 
-    /**
-     * Whether the driver would take a password in it for a part of the host, the database or another parameter, as it does
-     * after a {@code ;} or a second {@code ?}. Errors quote those.
-     */
-    public static boolean hasMisplacedPassword(String url) {
+    public Optional<String> parameter(String name) {
+        return Optional.ofNullable(parameters.get(name));
+    }
+
+    /** The password of the URL, or else the one in the user's {@code .pgpass}, or else an empty one. */
+    public String effectivePassword() {
+        return parameter("password")
+                .orElseGet(() -> byDriver(jdbcUrl(), new Properties()).getProperty("password", ""));
+    }
+
+    /** Adds a parameter unless it is set. */
+    public PostgresUrl withDefault(String name, String value) {
+        Map<String, String> more = new TreeMap<>(parameters);
+        more.putIfAbsent(name, value);
+        return new PostgresUrl(servers, database, more);
+    }
+
+    public PostgresUrl withoutCredentials() {
+        Map<String, String> rest = new TreeMap<>(parameters);
+        rest.keySet().removeAll(Set.of("user", "password"));
+        return new PostgresUrl(servers, database, rest);
+    }
+
+    /** The URL for the driver, including any password. */
+    public String jdbcUrl() {
+        StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+        parameters.forEach((name, value) -> query.add(name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8)));
+        return "jdbc:postgresql://" + String.join(",", servers) + "/"
+                + URLEncoder.encode(database, StandardCharsets.UTF_8) + query;
+    }
+
+    @Override
+    public String toString() {
+        return String.join(",", servers) + "/" + database;
+    }
+
+    private static Properties byDriver(String url, Properties defaults) {
         String[] addressAndQuery = url.split("\\?", 2);
-        return hasPassword(addressAndQuery[0])
-                || (addressAndQuery.length > 1
-                        && Arrays.stream(addressAndQuery[1].split("&"))
-                                .filter(parameter -> !parameter.matches("(ssl)?password=.*"))
-                                .anyMatch(PostgresUrl::hasPassword));
+        checkSeparators(addressAndQuery[0], addressAndQuery.length > 1 ? addressAndQuery[1] : "");
+        DriverLog.withholdUrls();
+        try {
+            return Optional.ofNullable(Driver.parseURL(url, defaults))
+                    .orElseThrow(() -> invalid("not a valid PostgreSQL URL"));
+        } catch (IndexOutOfBoundsException e) {
+            throw invalid("the host list has an empty entry");
+        }
+    }
+
+    /** After a wrong separator, a password becomes part of a name that errors and server logs quote. */
+    static void checkSeparators(String address, String query) {
+        List<String> others = Arrays.stream(query.split("&"))
+                .filter(parameter -> !parameter.matches("|(ssl)?password=.*"))
+                .toList();
+        if (hasPassword(address) || others.stream().anyMatch(PostgresUrl::hasPassword)) {
+            throw invalid("the user or password is misplaced; parameters follow one ? and are separated by &");
+        }
+        if (others.stream().anyMatch(parameter -> !parameter.contains("=") && PGProperty.forName(parameter) == null)) {
+            throw invalid("a parameter has no value; inside a value, write & as %26 and ? as %3F");
+        }
+    }
+
+    static IllegalArgumentException invalid(String problem) {
+        return new IllegalArgumentException(problem + ". Expected " + FORM);
     }
 }

@@ -1,11 +1,13 @@
 package io.outboxcdc.service;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 
-/** The life of a program: one argument, its configuration file; it runs until it is stopped. */
+/** Starts the monitor or the relay from its arguments and runs it until the JVM is stopped. */
 public final class Program {
 
     private static final int USAGE = 2;
@@ -25,7 +27,7 @@ public final class Program {
     public interface Start {
 
         /** What an exception says is printed without a trace: what failed, and what to do. */
-        Running from(Path configuration) throws ConfigurationException, IOException, SQLException;
+        Running from(ConfigurationFile configuration) throws ConfigurationException, IOException, SQLException;
     }
 
     /**
@@ -34,14 +36,23 @@ public final class Program {
      * @param jar the name of the program's archive
      */
     @SuppressWarnings("SystemOut") // before there is a log
-    public static void run(String jar, String[] arguments, Start start) throws InterruptedException {
+    public static void run(String jar, String[] arguments, List<Endpoint> endpoints, Start start)
+            throws InterruptedException {
         DriverLog.withholdUrls();
-        if (arguments.length != 1) {
-            System.err.println("usage: java -jar " + jar + " CONFIGURATION-FILE");
+        if (Stream.of(arguments).anyMatch(Set.of("--help", "-h")::contains)) {
+            System.out.println(ProgramArguments.usage(jar, endpoints));
+            return;
+        }
+        ProgramArguments parsed;
+        try {
+            parsed = ProgramArguments.parse(List.of(arguments), endpoints, System.getenv());
+        } catch (IllegalArgumentException e) {
+            System.err.println(ProgramArguments.usage(jar, endpoints) + "\n" + e.getMessage());
             System.exit(USAGE);
+            return;
         }
         try {
-            Running running = start.from(Path.of(arguments[0]));
+            Running running = start.from(parsed.configuration());
             Runtime.getRuntime().addShutdownHook(new Thread(running.end, "shutdown"));
             System.out.println(running.greeting);
             new CountDownLatch(1).await();

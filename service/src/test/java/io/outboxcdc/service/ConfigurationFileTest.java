@@ -2,6 +2,8 @@ package io.outboxcdc.service;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +26,7 @@ class ConfigurationFileTest {
 
         assertThatThrownBy(file::throwIfWrong)
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("one is there more than once")
+                .hasMessageContaining("one is set more than once")
                 .hasMessageNotContaining("two");
     }
 
@@ -33,6 +35,17 @@ class ConfigurationFileTest {
         ConfigurationFile file = read("\uFEFFone=1\n".getBytes(StandardCharsets.UTF_8));
 
         assertThat(file.entries()).containsExactly(Map.entry("one", "1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "x-UTF-16LE-BOM"})
+    void utf16IsRead(String charset) throws Exception {
+        assertThat(read("name=Zürich\r\n".getBytes(charset)).entries()).containsExactly(Map.entry("name", "Zürich"));
+    }
+
+    @Test
+    void aHugeFileIsRefused() {
+        assertThatThrownBy(() -> read(new byte[17 << 20])).hasMessageContaining("16 MB");
     }
 
     @Test

@@ -1,12 +1,77 @@
 package io.outboxcdc.service;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** What would break: a password on a page that has no login, in the log and in alerts. */
 class PostgresUrlTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+    postgres://me:p+%40@db/shop                                | db:5432/shop?password=p%2B%40&user=me
+    postgresql://me@corp:p@ss@db:1/a%20b                       | db:1/a+b?password=p%40ss&user=me%40corp
+    postgresql://a:1,[::1]/shop?target_session_attrs=read-write | a:1,[::1]:5432/shop?targetServerType=primary
+    postgresql:///?host=db&port=7&dbname=shop&connect_timeout=3 | db:7/shop?connectTimeout=3
+    "jdbc:postgresql://a,b:2/shop?currentSchema=x&ssl"         | a:5432,b:2/shop?currentSchema=x&ssl=
+    jdbc:postgresql://db/shop?password=a;password=b?           | db:5432/shop?password=a%3Bpassword%3Db%3F
+    jdbc:postgresql://db/shop?sslpassword=key&user=me@corp     | db:5432/shop?sslpassword=key&user=me%40corp
+    jdbc:postgresql:shop                                       | localhost:5432/shop
+    """)
+    void everySpellingBecomesAJdbcUrl(String given, String expected) {
+        assertThat(PostgresUrl.parse(given, Map.of()).jdbcUrl()).isEqualTo("jdbc:postgresql://" + expected);
+    }
+
+    @Test
+    void libpqVariablesSupplyOnlyWhatTheUrlOmits() {
+        Map<String, String> environment =
+                Map.of("PGHOST", "h", "PGPORT", "7", "PGDATABASE", "d", "PGUSER", "u", "PGSSLMODE", "require");
+
+        assertThat(PostgresUrl.parse("postgresql://", environment).jdbcUrl())
+                .isEqualTo("jdbc:postgresql://h:7/d?sslmode=require&user=u");
+        assertThat(PostgresUrl.parse("jdbc:postgresql://db/shop?user=me", environment)
+                        .jdbcUrl())
+                .isEqualTo("jdbc:postgresql://db:5432/shop?sslmode=require&user=me");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "postgres://me:1/hush@db/shop",
+                "postgres://me:1?hush@db/shop",
+                "postgres://me:%hush@db/shop",
+                "postgres://db/shop?user=me;password=hush",
+                "postgres://me:hush@db:port/shop",
+                "postgres://me:hush@/shop?host=/run",
+                "mysql://me:hush@db/shop"
+            })
+    void anInvalidUrlIsRefusedWithoutItsPassword(String url) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> PostgresUrl.parse(url, Map.of()))
+                .withMessageNotContaining("hush");
+    }
+
+    @Test
+    void aServiceSuppliesTheHost(@TempDir Path folder) throws IOException {
+        Path services = Files.writeString(folder.resolve("services"), "[shop]\nhost=db\nport=7\ndbname=orders\n");
+        System.setProperty("org.postgresql.pgservicefile", services.toString());
+        try {
+            assertThat(PostgresUrl.parse("postgresql://", Map.of("PGSERVICE", "shop")))
+                    .hasToString("db:7/orders");
+        } finally {
+            System.clearProperty("org.postgresql.pgservicefile");
+        }
+    }
 
     @ParameterizedTest
     @ValueSource(

@@ -1,10 +1,12 @@
 package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.cli.console.Invocation;
+import io.outboxcdc.cli.arguments.ConnectionSettings.Setting;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.monitor.read.ConnectReader;
 import io.outboxcdc.monitor.read.ConnectTarget;
+import io.outboxcdc.service.Endpoint;
+import io.outboxcdc.service.HttpUrl;
 import io.outboxcdc.stack.ConnectRest;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,78 +21,75 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A Kafka Connect cluster, and who asks it. */
+/** The URL and credentials of a Kafka Connect cluster. */
 public final class ConnectArgument {
 
-    private static final String PASSWORD = "CONNECT_PASSWORD";
+    private static final String KEY = "connect.url";
     /** A cluster that rebalances answers late. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    @Option(names = "--connect-url", paramLabel = "URL", description = "The REST interface of Kafka Connect.")
-    private @Nullable URI connectUrl;
+    @Option(
+            names = "--connect-url",
+            paramLabel = "URL",
+            description = "Kafka Connect REST API, as a URL or host:port (default: CONNECT_URL).")
+    private @Nullable String connectUrl;
 
     @Option(
             names = "--connect-user",
             paramLabel = "USER",
             description =
-                    "The user for it, if it asks for one; the password is the environment variable CONNECT_PASSWORD.")
+                    "User for basic authentication (default: CONNECT_USER). The password comes from CONNECT_PASSWORD.")
     private @Nullable String connectUser;
 
+    /** Whether a flag, the environment or the configuration file names a cluster. */
     public boolean isGiven() {
+        return setting().isPresent();
+    }
+
+    public boolean isGivenByFlag() {
         return connectUrl != null;
     }
 
-    /** Throws {@link ParameterException} when none was given, or something else */
+    /** Throws {@link ParameterException} if the URL is missing or invalid. */
     public URI url() {
-        if (connectUrl == null || connectUrl.getHost() == null) {
-            throw UsageError.of(
-                    command,
-                    connectUrl == null
-                            ? "--connect-url is missing."
-                            : "--connect-url is no URL. Give one such as http://localhost:8083.");
+        Setting url = setting().orElseThrow(() -> ConnectionSettings.missing(command, Endpoint.CONNECT_URL, KEY));
+        try {
+            return HttpUrl.parse(url.value(), "use --connect-user and CONNECT_PASSWORD instead");
+        } catch (IllegalArgumentException e) {
+            throw UsageError.of(command, url.source() + " " + e.getMessage());
         }
-        if (connectUrl.getUserInfo() != null) {
-            throw UsageError.of(
-                    command,
-                    "--connect-url has a login in it, which would be shown. Give --connect-user, and the password in"
-                            + " the environment variable " + PASSWORD + ".");
-        }
-        return connectUrl;
     }
 
     /** Reads all connectors, and the offset of this one. */
     public ConnectReader reader(String connector) {
         return new ConnectReader(
-                new ConnectTarget(
-                        "given",
-                        url(),
-                        Optional.ofNullable(connectUser),
-                        Optional.ofNullable(Invocation.environment(command).get(PASSWORD)),
-                        Set.of(connector),
-                        Map.of(),
-                        List.of()),
+                new ConnectTarget("given", url(), user(), password(), Set.of(connector), Map.of(), List.of()),
                 PATIENCE);
     }
 
     public ConnectClient client() {
-        return new ConnectClient(
-                url(),
-                Optional.ofNullable(connectUser),
-                Optional.ofNullable(Invocation.environment(command).get(PASSWORD)),
-                ConnectClient.CHANGE_TIMEOUT);
+        return new ConnectClient(url(), user(), password(), ConnectClient.CHANGE_TIMEOUT);
     }
 
     /** Changes connectors. */
     public ConnectRest rest() {
-        return connectUser == null
-                ? new ConnectRest(url())
-                : new ConnectRest(
-                        url(),
-                        connectUser,
-                        Optional.ofNullable(Invocation.environment(command).get(PASSWORD))
-                                .orElse(""));
+        return user().map(name -> new ConnectRest(url(), name, password().orElse("")))
+                .orElseGet(() -> new ConnectRest(url()));
+    }
+
+    private Optional<Setting> setting() {
+        return ConnectionSettings.find(command, connectUrl, Endpoint.CONNECT_URL, KEY);
+    }
+
+    private Optional<String> user() {
+        return Optional.ofNullable(connectUser)
+                .or(() -> ConnectionSettings.find(command, "CONNECT_USER", "connect.user"));
+    }
+
+    private Optional<String> password() {
+        return ConnectionSettings.find(command, "CONNECT_PASSWORD", "connect.password");
     }
 }

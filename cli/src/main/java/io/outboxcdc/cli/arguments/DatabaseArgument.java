@@ -1,49 +1,71 @@
 package io.outboxcdc.cli.arguments;
 
+import io.outboxcdc.cli.arguments.ConnectionSettings.Setting;
 import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.service.Endpoint;
+import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.StackException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
 /** The database that a command works on. */
 public final class DatabaseArgument {
+    private static final String KEY = "jdbc.url";
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
     @Option(
             names = "--jdbc-url",
-            converter = JdbcUrlText.class,
             paramLabel = "URL",
-            required = true,
-            description = {
-                "The database: jdbc:postgresql://host:port/db?user=...",
-                "The password may also come from the environment variable PGPASSWORD."
-            })
-    private String jdbcUrl = "";
+            description =
+                    "Database, as a JDBC or postgresql:// URL (default: JDBC_URL). PGUSER, PGPASSWORD and other libpq variables apply.")
+    private @Nullable String jdbcUrl;
 
-    /** Throws {@link ParameterException} when the URL cannot be used */
-    public PostgresAddress address() {
-        return address(command, jdbcUrl);
+    /** Whether a flag, the environment or the configuration file names a database. A Unix socket in PGHOST is meant for psql. */
+    public boolean isGiven() {
+        boolean socket =
+                Invocation.environment(command).getOrDefault("PGHOST", "").startsWith("/");
+        return setting()
+                .filter(url -> !(socket && url.value().equals("postgresql://")))
+                .isPresent();
     }
 
-    /**
-     * The address that {@code --jdbc-url} of a command gives; a password in it comes before that of the environment.
-     *
-     * @throws ParameterException when the URL cannot be used
-     */
+    /** Throws {@link ParameterException} if the URL is missing or invalid. */
+    public PostgresAddress address() {
+        return address(
+                command, setting().orElseThrow(() -> ConnectionSettings.missing(command, Endpoint.JDBC_URL, KEY)));
+    }
+
+    /** For commands that accept the database only as a flag. */
     public static PostgresAddress address(@Nullable CommandSpec command, String jdbcUrl) {
+        return address(command, new Setting("--jdbc-url", jdbcUrl));
+    }
+
+    private static PostgresAddress address(@Nullable CommandSpec command, Setting setting) {
+        Map<String, String> libpq = new HashMap<>(Invocation.environment(command));
+        ConnectionSettings.find(command, "PGUSER", "jdbc.user").ifPresent(user -> libpq.put("PGUSER", user));
+        ConnectionSettings.find(command, "PGPASSWORD", "jdbc.password")
+                .ifPresent(password -> libpq.put("PGPASSWORD", password));
         try {
-            PostgresAddress address = PostgresAddress.parse(jdbcUrl);
-            String password = Invocation.environment(command).get("PGPASSWORD");
-            return !address.password().isEmpty() || password == null ? address : address.withPassword(password);
-        } catch (IllegalArgumentException | StackException e) {
-            throw UsageError.of(command, "--jdbc-url: " + e.getMessage());
+            PostgresUrl url = PostgresUrl.parse(setting.value(), libpq);
+            // The driver would take the first host that answers, even a standby.
+            return PostgresAddress.of(
+                    url.servers().size() > 1 ? url.withDefault("targetServerType", "preferPrimary") : url);
+        } catch (IllegalArgumentException e) {
+            throw UsageError.of(command, setting.source() + ": " + e.getMessage());
         }
+    }
+
+    private Optional<Setting> setting() {
+        return ConnectionSettings.find(command, jdbcUrl, Endpoint.JDBC_URL, KEY);
     }
 }

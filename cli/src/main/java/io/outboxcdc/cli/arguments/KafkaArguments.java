@@ -1,8 +1,10 @@
 package io.outboxcdc.cli.arguments;
 
+import io.outboxcdc.cli.arguments.ConnectionSettings.Setting;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.PostgresUrl;
-import org.apache.kafka.clients.CommonClientConfigs;
+import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -10,14 +12,15 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Properties;
 
-/** The Kafka of a pipeline that runs. */
+/** The brokers and client properties of a Kafka cluster. */
 public final class KafkaArguments {
+    private static final String PREFIX = "kafka.";
+    private static final String SERVERS = "bootstrap.servers";
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
@@ -25,50 +28,68 @@ public final class KafkaArguments {
     @Option(
             names = "--bootstrap-servers",
             paramLabel = "HOST:PORT",
-            description = "The Kafka servers, unless the file of --kafka-config names them.")
+            description = "Kafka brokers (default: from --kafka-config, or KAFKA_BOOTSTRAP_SERVERS).")
     private @Nullable String bootstrapServers;
 
     @Option(
             names = "--kafka-config",
             paramLabel = "FILE",
-            description = "Properties for Kafka clients, such as security.protocol and sasl.jaas.config.")
+            description = "Kafka client properties, such as security.protocol and sasl.jaas.config.")
     private @Nullable Path kafkaConfig;
 
-    /** Whether there is any word of a Kafka. */
+    private @Nullable String kafkaConfigText;
+
+    /** Whether a flag, the environment or the configuration file names a cluster. */
     public boolean areGiven() {
+        return areGivenByFlag() || servers(null).isPresent();
+    }
+
+    public boolean areGivenByFlag() {
         return bootstrapServers != null || kafkaConfig != null;
     }
 
     /**
-     * Properties for Kafka clients, with {@code bootstrap.servers} among them.
+     * Client properties, including {@code bootstrap.servers}.
      *
-     * @throws ParameterException when the servers are missing, or the file cannot be read
+     * @throws ParameterException if the brokers are missing or a file cannot be read
      */
     public Properties client() {
-        Properties client = new Properties();
-        if (kafkaConfig != null) {
-            try (Reader file = Files.newBufferedReader(kafkaConfig, StandardCharsets.UTF_8)) {
-                client.load(file);
-            } catch (IOException | IllegalArgumentException e) {
-                throw usage("--kafka-config: the file " + kafkaConfig + " cannot be read: "
-                        + e.getClass().getSimpleName());
+        Properties client = clientFile();
+        Setting servers = servers(bootstrapServers == null ? client.getProperty(SERVERS) : bootstrapServers)
+                .orElseThrow(
+                        () -> ConnectionSettings.missing(command, Endpoint.KAFKA_BOOTSTRAP_SERVERS, PREFIX + SERVERS));
+        // Kafka's client quotes an invalid address in its error.
+        if (servers.value().contains("@") || PostgresUrl.hasPassword(servers.value())) {
+            throw UsageError.of(
+                    command,
+                    servers.source()
+                            + " appears to contain a password. Use HOST:PORT, and put credentials in --kafka-config.");
+        }
+        client.setProperty(SERVERS, servers.value());
+        ConnectionSettings.file(command).forEach((key, value) -> {
+            if (key.startsWith(PREFIX)) {
+                client.putIfAbsent(key.substring(PREFIX.length()), value);
             }
-        }
-        if (bootstrapServers != null) {
-            // Kafka's client quotes an address that it cannot use.
-            if (bootstrapServers.contains("@") || PostgresUrl.hasPassword(bootstrapServers)) {
-                throw usage(
-                        "--bootstrap-servers seems to hold a password. Expected HOST:PORT; credentials go into the file of --kafka-config.");
-            }
-            client.setProperty(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
-        }
-        if (!client.containsKey(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)) {
-            throw usage("--bootstrap-servers is missing, and so is bootstrap.servers in a file of --kafka-config.");
-        }
+        });
         return client;
     }
 
-    private ParameterException usage(String message) {
-        return UsageError.of(command, message);
+    private Optional<Setting> servers(@Nullable String flag) {
+        return ConnectionSettings.find(command, flag, Endpoint.KAFKA_BOOTSTRAP_SERVERS, PREFIX + SERVERS);
+    }
+
+    private Properties clientFile() {
+        Properties client = new Properties();
+        try {
+            // Read once, because it may be a pipe.
+            if (kafkaConfigText == null) {
+                kafkaConfigText = kafkaConfig == null ? "" : TextFile.read(kafkaConfig);
+            }
+            client.load(new StringReader(kafkaConfigText));
+        } catch (IOException | IllegalArgumentException e) {
+            throw UsageError.of(
+                    command, "--kafka-config: the file " + kafkaConfig + " cannot be read: " + e.getMessage());
+        }
+        return client;
     }
 }

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.deploy.ConnectorFile;
+import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -13,8 +14,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -63,7 +62,7 @@ public final class PipelineArguments {
                     "Connector " + name));
         } catch (ConnectRestException | CommandFailure e) {
             CommandLine line = Objects.requireNonNull(command).commandLine();
-            if (connector != null || line.getParseResult().hasMatchedOption("--connect-url")) {
+            if (connector != null || connect.isGivenByFlag()) {
                 throw new CommandFailure(String.valueOf(e.getMessage()), e);
             }
             // An exported CONNECT_URL must not break a command that is needed most while Connect is down.
@@ -74,12 +73,9 @@ public final class PipelineArguments {
 
     private Map<String, String> settings(Path path) {
         try {
-            return ConnectorFile.parse(Files.readString(path)).settings();
+            return ConnectorFile.parse(TextFile.read(path)).settings();
         } catch (IOException | IllegalArgumentException e) {
-            throw UsageError.of(
-                    command,
-                    "--connector-config: cannot read " + path + ": "
-                            + (e instanceof NoSuchFileException ? "no such file" : e.getMessage()));
+            throw UsageError.of(command, "--connector-config: cannot read " + path + ": " + e.getMessage());
         }
     }
 

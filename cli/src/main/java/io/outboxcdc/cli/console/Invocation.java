@@ -8,11 +8,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import java.lang.reflect.Constructor;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /** The environment and the interruption of one run. Also creates the commands, which may take the interruption in their constructor. */
 public final class Invocation implements IFactory {
     private final Map<String, String> environment;
     private final Interruption interruption;
+    private @Nullable Map<String, String> configuration;
 
     public Invocation(Map<String, String> environment, Interruption interruption) {
         this.environment = Map.copyOf(environment);
@@ -21,7 +23,21 @@ public final class Invocation implements IFactory {
 
     /** The environment of the run that {@code command} belongs to. Commands never call {@link System#getenv}. */
     public static Map<String, String> environment(@Nullable CommandSpec command) {
-        return ((Invocation) Objects.requireNonNull(command).commandLine().getFactory()).environment;
+        return of(command).environment;
+    }
+
+    /** The entries of the configuration file. It is read once per run, because it may be a pipe. */
+    public static Map<String, String> configuration(
+            @Nullable CommandSpec command, Supplier<Map<String, String>> reader) {
+        Invocation run = of(command);
+        if (run.configuration == null) {
+            run.configuration = reader.get();
+        }
+        return run.configuration;
+    }
+
+    private static Invocation of(@Nullable CommandSpec command) {
+        return (Invocation) Objects.requireNonNull(command).commandLine().getFactory();
     }
 
     @Override

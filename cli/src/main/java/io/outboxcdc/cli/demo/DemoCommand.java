@@ -82,7 +82,7 @@ public final class DemoCommand implements Callable<Integer> {
         };
         boolean clean;
         try {
-            clean = kafka.areGiven() ? onRunningPipeline(run, told) : onOwnPipeline(run, told);
+            clean = kafka.areGivenByFlag() ? onRunningPipeline(run, told) : onOwnPipeline(run, told);
         } catch (SQLException e) {
             throw new CommandFailure("the demo's tables cannot be made or removed: " + e.getMessage(), e);
         } catch (OrderWriters.WriterFailure e) {
@@ -102,7 +102,8 @@ public final class DemoCommand implements Callable<Integer> {
         try (OutboxPipeline pipeline = PipelineStart.start(arguments, new ConsoleProgress(err))) {
             interruption.endsInOrder();
             // A demo that ends by itself is over before anybody could look.
-            try (DemoMonitor monitor = exit ? DemoMonitor.NONE : DemoMonitor.after(run, pipeline.stack(), err)) {
+            try (DemoMonitor monitor =
+                    exit ? DemoMonitor.NONE : DemoMonitor.after(run, pipeline.stack(), arguments.monitorPort(), err)) {
                 clean = run.on(DemoPipeline.own(pipeline.stack(), told), exit, interruption::await);
             }
         }

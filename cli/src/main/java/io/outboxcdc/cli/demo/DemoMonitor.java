@@ -25,14 +25,14 @@ final class DemoMonitor implements AutoCloseable {
         this.starter = new Thread(() -> {}, "outbox-demo-without-monitor");
     }
 
-    private DemoMonitor(DemoRun run, LocalStack stack, PrintWriter err) {
-        this.starter = new Thread(() -> live(run, stack, err), "outbox-demo-monitor");
+    private DemoMonitor(DemoRun run, LocalStack stack, int port, PrintWriter err) {
+        this.starter = new Thread(() -> live(run, stack, port, err), "outbox-demo-monitor");
         starter.setDaemon(true);
         starter.start();
     }
 
-    static DemoMonitor after(DemoRun run, LocalStack stack, PrintWriter err) {
-        return new DemoMonitor(run, stack, err);
+    static DemoMonitor after(DemoRun run, LocalStack stack, int port, PrintWriter err) {
+        return new DemoMonitor(run, stack, port, err);
     }
 
     /** Waits until the monitor has ended, if one was started. */
@@ -46,14 +46,14 @@ final class DemoMonitor implements AutoCloseable {
         }
     }
 
-    private void live(DemoRun run, LocalStack stack, PrintWriter err) {
+    private void live(DemoRun run, LocalStack stack, int port, PrintWriter err) {
         try {
             while (!run.hasSeenAnEvent()) {
                 if (closing.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
                     return;
                 }
             }
-            Optional<SlotMonitor> monitor = LocalMonitor.start(stack, err, err);
+            Optional<SlotMonitor> monitor = LocalMonitor.start(stack, port, err, err);
             try {
                 closing.await();
             } finally {

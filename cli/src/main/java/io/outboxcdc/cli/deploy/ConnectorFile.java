@@ -1,10 +1,7 @@
 package io.outboxcdc.cli.deploy;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import java.util.Collections;
@@ -21,10 +18,6 @@ import java.util.TreeMap;
  */
 public record ConnectorFile(Optional<String> name, Map<String, String> settings) {
 
-    private static final ObjectMapper JSON = new ObjectMapper()
-            .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-
     private static final String NAME = "name";
 
     /**
@@ -33,22 +26,16 @@ public record ConnectorFile(Optional<String> name, Map<String, String> settings)
      * @throws IllegalArgumentException if it is something else; the message quotes nothing of it, since secrets may be there
      */
     public static ConnectorFile parse(String text) {
-        JsonNode json;
-        try {
-            json = JSON.readTree(text);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("it is not JSON, or has a name twice, at line "
-                    + e.getLocation().getLineNr() + ", column "
-                    + e.getLocation().getColumnNr());
-        }
+        JsonNode json = ConnectorJson.parse(text);
         JsonNode config = json.path("config").isObject() ? json.path("config") : json;
         if (!config.isObject()) {
-            throw new IllegalArgumentException("it is no JSON object of settings");
+            throw new IllegalArgumentException("expected a JSON object of settings");
         }
         Map<String, String> settings = new TreeMap<>();
         for (Map.Entry<String, JsonNode> setting : config.properties()) {
             if (setting.getValue().isContainerNode()) {
-                throw new IllegalArgumentException("the value of " + setting.getKey() + " is no text");
+                throw new IllegalArgumentException(
+                        "the value of " + setting.getKey() + " must be a string; write a list as \"a,b\"");
             }
             if (!setting.getValue().isNull()) {
                 settings.put(setting.getKey(), setting.getValue().asText());
@@ -61,7 +48,7 @@ public record ConnectorFile(Optional<String> name, Map<String, String> settings)
 
     /** Settings as Connect takes them, in the shorter form. */
     static String json(Map<String, String> settings) {
-        ObjectNode json = JSON.createObjectNode();
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
         settings.forEach(json::put);
         return json.toString();
     }

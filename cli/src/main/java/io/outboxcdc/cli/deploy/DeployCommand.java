@@ -3,10 +3,10 @@ package io.outboxcdc.cli.deploy;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.arguments.JdbcUrlText;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.deploy.Deployment.Review;
+import io.outboxcdc.service.TextFile;
 import io.outboxcdc.stack.PostgresAddress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -19,7 +19,6 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,15 +54,8 @@ public final class DeployCommand implements Callable<Integer> {
             description = "The connector's name (default: the one in the file, else outbox).")
     private @Nullable String connector;
 
-    @Option(
-            names = "--jdbc-url",
-            converter = JdbcUrlText.class,
-            paramLabel = "URL",
-            description = {
-                "The database, to look at slot, publication and stored offset: jdbc:postgresql://host:port/db?user=...",
-                "The password may also come from the environment variable PGPASSWORD."
-            })
-    private @Nullable String jdbcUrl;
+    @Mixin
+    private DatabaseArgument database = new DatabaseArgument();
 
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
@@ -86,10 +78,11 @@ public final class DeployCommand implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS",
+            paramLabel = "DURATION",
             defaultValue = "0",
-            description = "Wait so long for Kafka Connect and the database to come up (default: ${DEFAULT-VALUE}).")
-    private long waitSeconds;
+            description =
+                    "How long to wait for Kafka Connect and the database, such as 30s (default: ${DEFAULT-VALUE}).")
+    private Duration wait = Duration.ZERO;
 
     @Spec
     private CommandSpec command = CommandSpec.create();
@@ -100,7 +93,7 @@ public final class DeployCommand implements Callable<Integer> {
         Wanted wanted = new Wanted(
                 Optional.ofNullable(connector).or(read::name).orElse("outbox"),
                 read.settings(),
-                Optional.ofNullable(jdbcUrl).map(url -> DatabaseArgument.address(command, url)),
+                database.isGiven() ? Optional.of(database.address()) : Optional.empty(),
                 kafka.areGiven() ? Optional.of(kafka.client()) : Optional.empty(),
                 accepted);
         if (dryRun && !connect.isGiven()) {
@@ -182,18 +175,18 @@ public final class DeployCommand implements Callable<Integer> {
 
     private ConnectorFile read() {
         try {
-            return ConnectorFile.parse(Files.readString(file));
+            return ConnectorFile.parse(TextFile.read(file));
         } catch (IOException e) {
             throw new ParameterException(
-                    command.commandLine(),
-                    "the file " + file + " cannot be read: " + e.getClass().getSimpleName());
+                    command.commandLine(), "the file " + file + " cannot be read: " + e.getMessage());
         } catch (IllegalArgumentException e) {
-            throw new CommandFailure("the file " + file + " is no connector configuration: " + e.getMessage() + ".");
+            throw new CommandFailure(
+                    "the file " + file + " is not a valid connector configuration: " + e.getMessage() + ".");
         }
     }
 
     private void awaitParts(Optional<PostgresAddress> address) {
-        Duration wait = Duration.ofSeconds(waitSeconds);
+
         if (!wait.isZero()) {
             connect.rest().awaitReady(wait);
             address.ifPresent(given -> given.awaitReady(wait));

@@ -37,25 +37,25 @@ public final class LocalMonitor {
      * @param told where the line with its URL goes
      * @param err where its alerts go
      */
-    public static Optional<SlotMonitor> start(LocalStack stack, PrintWriter told, PrintWriter err) {
+    public static Optional<SlotMonitor> start(LocalStack stack, int port, PrintWriter told, PrintWriter err) {
         try {
-            SlotMonitor monitor = start(stack, new TerminalReceiver(err));
+            SlotMonitor monitor = start(stack, port, new TerminalReceiver(err));
             told.println("MONITOR_URL=" + monitor.url());
             told.flush();
             return Optional.of(monitor);
         } catch (IOException e) {
-            err.println("The slot monitor does not start: " + e.getMessage());
+            err.println("The slot monitor failed to start: " + e.getMessage());
             err.flush();
             return Optional.empty();
         }
     }
 
-    private static SlotMonitor start(LocalStack stack, Receiver alerts) throws IOException {
+    private static SlotMonitor start(LocalStack stack, int port, Receiver alerts) throws IOException {
         Path folder = Files.createDirectories(stack.workFolder().resolve("monitor"));
         PostgresAddress login =
                 stack.postgresProcess().isPresent() ? loginOfItsOwn(stack.postgres()) : stack.postgres();
         Path file = folder.resolve("monitor.properties");
-        Files.writeString(file, settings(stack, login, folder));
+        Files.writeString(file, settings(stack, port, login, folder));
         try {
             Configuration configuration =
                     ConfigurationReader.read(file, Map.of(PASSWORD, login.password()), AlertRule.names());
@@ -65,13 +65,13 @@ public final class LocalMonitor {
         }
     }
 
-    private static String settings(LocalStack stack, PostgresAddress login, Path folder) {
+    private static String settings(LocalStack stack, int port, PostgresAddress login, Path folder) {
         String diskOfTheWal = stack.postgresProcess().isPresent()
                 ? "database.local.wal.path=" + stack.workFolder().resolve("postgres") + "\n"
                 : "";
         return """
                 sample.interval=1s
-                http.port=0
+                http.port=%d
                 state.file=%s
                 databases=local
                 database.local.jdbc.url=jdbc:postgresql://%s:%d/%s
@@ -83,6 +83,7 @@ public final class LocalMonitor {
                 connect.local.url=%s
                 connect.local.kafka.bootstrap.servers=%s
                 """.formatted(
+                                port,
                                 folder.resolve("state.json"),
                                 login.host(),
                                 login.port(),

@@ -1,7 +1,6 @@
 package io.outboxcdc.cli.local;
 
 import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.arguments.JdbcUrlText;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.PostgresAddress;
@@ -12,6 +11,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.Function;
@@ -26,11 +28,10 @@ public final class StackArguments {
 
     @Option(
             names = "--jdbc-url",
-            converter = JdbcUrlText.class,
             paramLabel = "URL",
             description = {
-                "Use this database instead of an embedded PostgreSQL: jdbc:postgresql://host:port/db?user=...",
-                "The password may also come from the environment variable PGPASSWORD."
+                "Write to this database instead of an embedded PostgreSQL. Takes a JDBC or postgresql:// URL.",
+                "JDBC_URL and --config never select the database here; PGUSER and PGPASSWORD apply."
             })
     private @Nullable String jdbcUrl;
 
@@ -42,7 +43,7 @@ public final class StackArguments {
     @Option(
             names = "--take-slot",
             description = {
-                "Deliver the events that wait in the slot of --jdbc-url's database to this command's own Kafka.",
+                "Consume the pending events in that database's slot into the local Kafka.",
                 "No other connector will see them."
             })
     private boolean takeSlot;
@@ -59,8 +60,19 @@ public final class StackArguments {
     @Option(
             names = "--work-folder",
             paramLabel = "DIR",
-            description = "Keep data and logs here; without it they are deleted at the end.")
+            description = "Keep data and logs here (default: a temporary directory, deleted on exit).")
     private @Nullable Path workFolder;
+
+    @Option(
+            names = "--monitor-port",
+            paramLabel = "PORT",
+            description = "Port of the slot monitor. All ports default to a free one.")
+    private @Nullable Integer monitorPort;
+
+    /** The monitor's port, or 0 for a free one. */
+    public int monitorPort() {
+        return monitorPort == null ? 0 : port("--monitor-port", monitorPort);
+    }
 
     /** Whether the database is one that was there before. */
     public boolean usesGivenDatabase() {
@@ -78,26 +90,28 @@ public final class StackArguments {
      */
     public StackOptions stackOptions(Path home) {
         if (jdbcUrl != null && postgresPort != null) {
-            throw usage("--jdbc-url and --postgres-port exclude each other: the first uses a database that is there,"
-                    + " the second starts one.");
+            throw usage(
+                    "--jdbc-url and --postgres-port are mutually exclusive: use an existing database or an embedded one.");
         }
         if (jdbcUrl == null && applySql) {
-            throw usage("--apply-sql goes with --jdbc-url; an embedded database gets the scripts anyway.");
+            throw usage("--apply-sql requires --jdbc-url; an embedded database gets the scripts anyway.");
         }
         if (jdbcUrl == null && takeSlot) {
-            throw usage("--take-slot goes with --jdbc-url; an embedded database has a slot of its own.");
+            throw usage("--take-slot requires --jdbc-url; an embedded database has a slot of its own.");
         }
         if (workFolder != null && workFolder.toString().isEmpty()) {
-            throw usage("--work-folder is empty; name a folder that is empty or not there yet.");
+            throw usage("--work-folder is empty; specify a new or empty directory.");
         }
-        Stream.of(postgresPort, kafkaPort, connectPort)
+        Stream.of(postgresPort, kafkaPort, connectPort, monitorPort)
                 .filter(Objects::nonNull)
                 .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()))
                 .forEach((port, times) -> {
                     if (times > 1) {
-                        throw usage("Port " + port + " is asked for " + times + " times; each part needs its own.");
+                        throw usage(
+                                "Port " + port + " is specified " + times + " times; each component needs its own.");
                     }
                 });
+        checkMonitorPort();
         StackOptions options = StackOptions.of(home);
         if (workFolder != null) {
             options = options.withWorkFolder(workFolder);
@@ -114,12 +128,24 @@ public final class StackArguments {
         return jdbcUrl == null ? options : options.withGivenPostgres(given(jdbcUrl));
     }
 
+    /** The monitor starts last, so a busy port would otherwise be found late. */
+    private void checkMonitorPort() {
+        try {
+            new ServerSocket(monitorPort(), 1, InetAddress.getLoopbackAddress()).close();
+        } catch (IOException e) {
+            throw usage("--monitor-port " + monitorPort + " is not available: " + e.getMessage());
+        }
+    }
+
     private PostgresAddress given(String url) {
         PostgresAddress address = DatabaseArgument.address(command, url);
-        if (!address.tls().isEmpty()) {
-            throw usage("--jdbc-url: the pipeline that is started here does not get the parameters "
-                    + address.tls().keySet()
-                    + ". Leave them out, or deploy your connector with them: outboxctl deploy.");
+        if (address.host().contains(",") || !address.tls().isEmpty()) {
+            throw usage(
+                    "--jdbc-url: the local pipeline does not support "
+                            + (address.host().contains(",")
+                                    ? "several hosts"
+                                    : "the parameters " + address.tls().keySet())
+                            + ". Remove them from the URL and the PG* variables, or use outboxctl deploy with your own worker.");
         }
         return address;
     }
@@ -131,12 +157,13 @@ public final class StackArguments {
      */
     public PostgresAddress databaseOfRunningPipeline() {
         if (jdbcUrl == null) {
-            throw usage("--bootstrap-servers needs --jdbc-url: the database whose events arrive there.");
+            throw usage(
+                    "--bootstrap-servers needs --jdbc-url: the database to write demo events to. JDBC_URL is not used.");
         }
-        boolean start =
-                Stream.of(postgresPort, kafkaPort, connectPort, workFolder).anyMatch(Objects::nonNull);
+        boolean start = Stream.of(postgresPort, kafkaPort, connectPort, monitorPort, workFolder)
+                .anyMatch(Objects::nonNull);
         if (start || applySql || takeSlot) {
-            throw usage("With --bootstrap-servers nothing is started or prepared; leave out --apply-sql, --take-slot,"
+            throw usage("With --bootstrap-servers nothing is started or prepared; remove --apply-sql, --take-slot,"
                     + " --work-folder and the ports.");
         }
         return DatabaseArgument.address(command, jdbcUrl);

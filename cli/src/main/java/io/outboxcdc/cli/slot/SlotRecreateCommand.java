@@ -1,11 +1,11 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.arguments.KafkaArguments;
-import io.outboxcdc.cli.arguments.TimeText;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.verify.Arrivals;
 import io.outboxcdc.cli.verify.VerifyProgress;
+import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,7 +73,7 @@ final class SlotRecreateCommand implements Callable<Integer> {
     private Instant time(String text) {
         Instant now = Instant.now();
         try {
-            Instant since = TimeText.instant(text, now);
+            Instant since = Values.instant(text, now);
             if (since.isAfter(now)) {
                 throw new IllegalArgumentException("'" + text + "' is in the future; it is now " + now + ".");
             }

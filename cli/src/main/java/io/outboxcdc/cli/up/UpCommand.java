@@ -25,8 +25,8 @@ import java.util.concurrent.Callable;
 @Command(
         name = "up",
         description = {
-            "Starts a pipeline, prints where its parts are, and keeps it running until Ctrl-C.",
-            "A part that ends is started again, and its new process printed."
+            "Starts a local pipeline, prints its addresses as NAME=value lines, and runs until Ctrl-C.",
+            "Restarts any component that exits and prints its new process id."
         })
 public final class UpCommand implements Callable<Integer> {
 
@@ -58,7 +58,7 @@ public final class UpCommand implements Callable<Integer> {
             Map<String, StackProcess> parts = parts(stack);
             parts.forEach((name, part) -> out.println(name + "=" + part.pid()));
             out.flush();
-            Optional<SlotMonitor> monitor = LocalMonitor.start(stack, out, err);
+            Optional<SlotMonitor> monitor = LocalMonitor.start(stack, arguments.monitorPort(), out, err);
             try {
                 err.println("The pipeline runs; logs are in " + stack.workFolder() + ". Ctrl-C ends it.");
                 err.flush();

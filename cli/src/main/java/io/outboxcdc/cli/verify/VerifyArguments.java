@@ -2,11 +2,11 @@ package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.PipelineArguments;
-import io.outboxcdc.cli.arguments.TimeText;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.cli.topics.EventTopics;
+import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -150,14 +150,14 @@ final class VerifyArguments {
         if (lookBack == null) {
             return Optional.empty();
         }
-        Duration span = value("--look-back", lookBack, TimeText::duration);
+        Duration span = value("--look-back", lookBack, Values::duration);
         Instant begin = from.orElseThrow(() -> usage("--look-back requires --since."));
         // So far back is everything, and may be beyond what the server takes for a time.
         return Optional.of(begin.minus(span)).filter(Instant.EPOCH::isBefore);
     }
 
     private Duration grace() {
-        Duration span = value("--grace", grace, TimeText::duration);
+        Duration span = value("--grace", grace, Values::duration);
         if (span.compareTo(LONGEST_GRACE) > 0) {
             throw usage("--grace is " + grace + "; the maximum is 1d.");
         }
@@ -173,7 +173,7 @@ final class VerifyArguments {
     }
 
     private Instant time(String option, String text, Instant now) {
-        return value(option, text, value -> TimeText.instant(value, now));
+        return value(option, text, value -> Values.instant(value, now));
     }
 
     private <T> T value(String option, String text, Function<String, T> reading) {

@@ -3,6 +3,8 @@ package io.outboxcdc.cli.deploy;
 import io.outboxcdc.cli.Outboxctl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -60,6 +62,14 @@ class DeployCommandTest {
         assertThat(deploy(folder.resolve("nothing.json"), "--dry-run")).isEqualTo(2);
         assertThat(deploy(SHIPPED)).isEqualTo(2);
         assertThat(err.toString()).contains("cannot be read", "--connect-url is missing");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8,30", "UTF-16LE,30s", "UTF-16BE,PT1M"})
+    void filesFromWindowsAndAnyDurationAreAccepted(String charset, String wait) throws IOException {
+        Path file = Files.write(folder.resolve("saved.json"), ("\uFEFF" + Files.readString(SHIPPED)).getBytes(charset));
+
+        assertThat(deploy(file, "--dry-run", "--wait", wait)).as("%s", err).isZero();
     }
 
     private int deploy(Path file, String... more) {

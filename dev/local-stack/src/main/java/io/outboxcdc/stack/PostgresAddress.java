@@ -1,32 +1,28 @@
 package io.outboxcdc.stack;
 
 import io.outboxcdc.admin.connect.Poll;
+import io.outboxcdc.service.PostgresUrl;
 
-import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.DriverPropertyInfo;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Where a PostgreSQL database is, and as whom to enter it.
  *
+ * @param host with several servers, the whole list except the last port: {@code a:5432,b}
  * @param password never shown by {@link #toString()}
- * @param tls the driver's parameters whose names begin with {@code ssl}, such as {@code sslmode}; sorted, perhaps none
+ * @param tls the driver's parameters except user and password, such as {@code sslmode}
  */
 public record PostgresAddress(
         String host, int port, String database, String user, String password, SortedMap<String, String> tls) {
@@ -50,53 +46,51 @@ public record PostgresAddress(
     }
 
     /**
-     * Reads an address by the rules of the PostgreSQL JDBC driver.
+     * Parses the URL of a database for the local stack, which needs a single host. See {@link #of} for any URL.
      *
      * @return the address; its password is empty when the URL has none
      * @throws StackException if it is not such a URL, names several hosts, leaves out the user, or has parameters besides
      *     user, password and those of TLS
      */
     public static PostgresAddress parse(String jdbcUrl) {
-        Map<String, String> parts = parts(jdbcUrl);
+        PostgresUrl url;
+        try {
+            url = PostgresUrl.parse(jdbcUrl, Map.of());
+        } catch (IllegalArgumentException e) {
+            throw new StackException("Not a JDBC URL of PostgreSQL: " + e.getMessage());
+        }
         List<String> problems = new ArrayList<>();
-        if (parts.getOrDefault("PGHOST", "").contains(",")) {
-            problems.add("it names several hosts, one is needed");
+        if (url.servers().size() > 1) {
+            problems.add("it names several hosts");
         }
-        if (parts.getOrDefault("PGHOST", "").contains("@")) {
-            problems.add("user and password stand before the host");
-        }
-        if (!parts.containsKey("user")) {
+        if (url.parameter("user").isEmpty()) {
             problems.add("the user is missing");
         }
-        List<String> others = otherParameters(jdbcUrl);
-        // What has no = is the rest of a value, perhaps of the password.
-        if (others.stream().anyMatch(parameter -> !parameter.contains("="))) {
-            problems.add("a & is followed by no parameter; within a value it is written %26");
-        }
-        Set<String> names = new TreeSet<>();
-        SortedMap<String, String> tls = new TreeMap<>();
-        others.stream().filter(parameter -> parameter.contains("=")).forEach(parameter -> {
-            String name = parameter.replaceFirst("=.*", "");
-            if (name.startsWith(TLS)) {
-                tls.put(name, URLDecoder.decode(parameter.substring(name.length() + 1), StandardCharsets.UTF_8));
-            } else {
-                names.add(name);
-            }
-        });
+        List<String> names = url.withoutCredentials().parameters().keySet().stream()
+                .filter(name -> !name.startsWith(TLS))
+                .toList();
         if (!names.isEmpty()) {
-            problems.add("the parameters " + names + " are not understood here");
+            problems.add("the parameters " + names + " are not supported here");
         }
         if (!problems.isEmpty()) {
             throw new StackException(
                     "JDBC URL not usable: %s. Expected %s".formatted(String.join("; ", problems), FORM));
         }
+        return of(url);
+    }
+
+    /** Keeps all hosts and driver parameters. As in libpq, the user defaults to the system user, and the database to the user. */
+    public static PostgresAddress of(PostgresUrl url) {
+        String servers = String.join(",", url.servers());
+        int colon = servers.lastIndexOf(':');
+        String user = url.parameter("user").orElseGet(() -> System.getProperty("user.name"));
         return new PostgresAddress(
-                part(parts, "PGHOST"),
-                Integer.parseInt(part(parts, "PGPORT")),
-                part(parts, "PGDBNAME"),
-                part(parts, "user"),
-                parts.getOrDefault("password", ""),
-                tls);
+                servers.substring(0, colon),
+                Integer.parseInt(servers.substring(colon + 1)),
+                url.database().isEmpty() ? user : url.database(),
+                user,
+                url.withDefault("user", user).effectivePassword(),
+                new TreeMap<>(url.withoutCredentials().parameters()));
     }
 
     /** This address with another password. */
@@ -148,40 +142,6 @@ public record PostgresAddress(
     @Override
     public String toString() {
         return "%s:%d/%s as %s".formatted(host, port, database, user);
-    }
-
-    private static List<String> otherParameters(String jdbcUrl) {
-        int question = jdbcUrl.indexOf('?');
-        return question < 0
-                ? List.of()
-                : Arrays.stream(jdbcUrl.substring(question + 1).split("&"))
-                        .filter(parameter -> !parameter.startsWith("user=") && !parameter.startsWith("password="))
-                        .toList();
-    }
-
-    /** What the driver's own parser reads, its defaults filled in, by the names that it gives its properties. */
-    private static Map<String, String> parts(String jdbcUrl) {
-        try {
-            Map<String, String> parts = new HashMap<>();
-            for (DriverPropertyInfo property :
-                    DriverManager.getDriver(jdbcUrl).getPropertyInfo(jdbcUrl, new Properties())) {
-                if (property.value != null) {
-                    parts.put(property.name, property.value);
-                }
-            }
-            return parts;
-        } catch (SQLException e) {
-            // The driver's message is left out: it would repeat the URL, and with it the password.
-            throw new StackException("Not a JDBC URL of PostgreSQL. Expected " + FORM);
-        }
-    }
-
-    private static String part(Map<String, String> parts, String name) {
-        String value = parts.get(name);
-        if (value == null) {
-            throw new StackException("Not a JDBC URL of PostgreSQL: it lacks %s. Expected %s".formatted(name, FORM));
-        }
-        return value;
     }
 
     private static String encoded(String value) {

@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.config;
 
+import io.outboxcdc.service.HttpUrl;
+
 import java.net.URI;
 import java.util.Map;
 import java.util.TreeSet;
@@ -22,12 +24,12 @@ final class Addresses {
         Map<String, String> settings = entries.under(prefix);
         String servers = settings.getOrDefault(SERVERS, "");
         if (!settings.isEmpty() && servers.isBlank()) {
-            entries.problem(prefix + SERVERS + " is missing, and Kafka is not found without it; of " + prefix
-                    + "* there is only " + String.join(", ", new TreeSet<>(settings.keySet())));
+            entries.problem(prefix + SERVERS + " is missing; under " + prefix + "* there is only "
+                    + String.join(", ", new TreeSet<>(settings.keySet())));
         } else if (!settings.isEmpty()
                 && !servers.contains("${")
                 && !servers.matches("[^,]+:\\d+\\s*(,[^,]+:\\d+\\s*)*")) {
-            entries.problem(prefix + SERVERS + " has to be host:port, or several of them with commas in between");
+            entries.problem(prefix + SERVERS + " must be a comma-separated list of host:port");
         }
         return settings;
     }
@@ -38,32 +40,11 @@ final class Addresses {
      * @param login where its login belongs
      */
     URI web(String key, String text, String login) {
-        URI uri;
         try {
-            uri = URI.create(text);
+            return text.isEmpty() ? NONE : HttpUrl.parse(text, login);
         } catch (IllegalArgumentException e) {
-            // Its message could hold a secret.
-            return refused(key + " is not a URL that begins with http:// or https://");
+            entries.problem(key + " " + e.getMessage());
+            return NONE;
         }
-        if (text.isEmpty()) {
-            return uri;
-        }
-        if (!"http".equals(uri.getScheme()) && !"https".equals(uri.getScheme())) {
-            return refused(
-                    key + (uri.getRawAuthority() == null ? " is not a URL" : " begins with " + uri.getScheme() + "://")
-                            + "; it has to begin with http:// or https://");
-        }
-        if (uri.getRawUserInfo() != null) {
-            // The URL is shown, in the log and on the page.
-            return refused(key + " has a user or a password in it; " + login);
-        }
-        return uri.getHost() == null
-                ? refused(key + " has no host that can be called: one host, of letters, digits, hyphens and dots")
-                : uri;
-    }
-
-    private URI refused(String problem) {
-        entries.problem(problem);
-        return NONE;
     }
 }

@@ -12,6 +12,7 @@ import io.outboxcdc.monitor.read.DatabaseTarget;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.PostgresUrl;
+import io.outboxcdc.service.Values;
 import io.outboxcdc.sql.TableName;
 
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ public final class ConfigurationReader {
 
     private static final String KAFKA = ".kafka.";
 
-    private static final String NO_LOGIN = "alerts are sent without a login, so give an address that needs none";
+    private static final String NO_LOGIN = "alerts are sent without authentication";
 
     private final Entries entries;
     private final Addresses addresses;
@@ -67,7 +68,8 @@ public final class ConfigurationReader {
         return read(ConfigurationFile.read(file, environment), rules);
     }
 
-    static Configuration read(ConfigurationFile file, Set<String> rules) throws ConfigurationException {
+    public static Configuration read(ConfigurationFile file, Set<String> rules) throws ConfigurationException {
+        ConnectionDefaults.apply(file);
         Configuration configuration = new ConfigurationReader(new Entries(file), rules).configuration();
         file.throwIfWrong();
         return configuration;
@@ -83,7 +85,7 @@ public final class ConfigurationReader {
         refuseUnknown(databases, clusters, targets);
         Duration interval = entries.duration(Option.SAMPLE_INTERVAL);
         if (interval.compareTo(SHORTEST_INTERVAL) < 0) {
-            entries.problem(Option.SAMPLE_INTERVAL.key() + " is less than 100ms");
+            entries.problem(Option.SAMPLE_INTERVAL.key() + " must be at least 100ms");
         }
         return new Configuration(
                 interval,
@@ -120,12 +122,12 @@ public final class ConfigurationReader {
                 table(Option.UPKEEP_INBOX_TABLE.key(name), entries.text(Option.UPKEEP_INBOX_TABLE, name)));
         for (Option option : List.of(Option.UPKEEP_INTERVAL, Option.UPKEEP_INBOX_WINDOW)) {
             if (entries.duration(option, name).isZero()) {
-                entries.problem(option.key(name) + " is 0");
+                entries.problem(option.key(name) + " must be greater than 0");
             }
         }
         for (Option option : List.of(Option.UPKEEP_PASSWORD, Option.UPKEEP_INBOXES)) {
             if (user.isEmpty() && entries.optional(option, name).isPresent()) {
-                entries.problem(option.key(name) + " does nothing without " + Option.UPKEEP_USER.key(name));
+                entries.problem(option.key(name) + " has no effect without " + Option.UPKEEP_USER.key(name));
             }
         }
         return user.map(given -> target);
@@ -142,13 +144,6 @@ public final class ConfigurationReader {
 
     private DatabaseTarget database(String name, List<String> clusters) {
         String url = entries.text(Option.DATABASE_URL, name);
-        if (!url.isEmpty() && !url.startsWith("jdbc:postgresql:")) {
-            entries.problem(Option.DATABASE_URL.key(name) + " has to begin with jdbc:postgresql:");
-        }
-        if (PostgresUrl.hasPassword(url)) {
-            entries.problem(Option.DATABASE_URL.key(name) + " has a password in it; give it as "
-                    + Option.DATABASE_PASSWORD.key(name) + ", by ${env:NAME}");
-        }
         List<ExpectedSlot> slots = entries.names(Option.DATABASE_SLOTS, name).stream()
                 .filter(slot -> !slot.equals(NO_SLOT))
                 .map(slot -> slot(name, slot, clusters))
@@ -157,7 +152,7 @@ public final class ConfigurationReader {
         Optional<Path> wal = entries.optional(Option.DATABASE_WAL_PATH, name).map(Path::of);
         if (wal.isPresent() && !Files.isDirectory(wal.get())) {
             entries.problem(Option.DATABASE_WAL_PATH.key(name) + " is '" + wal.get()
-                    + "', and there is no such folder; without it nobody is told before the disk is full");
+                    + "', which is not a directory; the disk space forecast needs it");
         }
         return new DatabaseTarget(
                 name,
@@ -175,13 +170,20 @@ public final class ConfigurationReader {
         List<String> urls = entries.optional(Option.DATABASE_STANDBYS, name)
                 .map(text -> List.of(text.split("\\s+")))
                 .orElse(List.of());
-        for (String url : urls) {
-            if (!url.startsWith("jdbc:postgresql:") || PostgresUrl.hasPassword(url)) {
-                entries.problem(Option.DATABASE_STANDBYS.key(name)
-                        + " has to be URLs that begin with jdbc:postgresql: and hold no password");
-            }
+        String key = Option.DATABASE_STANDBYS.key(name);
+        if (urls.stream().anyMatch(PostgresUrl::hasPassword)) {
+            entries.problem(key + " contains a password; standbys use " + Option.DATABASE_PASSWORD.key(name));
         }
-        return urls;
+        try {
+            return urls.stream()
+                    .map(url -> url.startsWith("jdbc:postgresql:")
+                            ? url
+                            : PostgresUrl.parse(url, Map.of()).jdbcUrl())
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            entries.problem(key + ": " + e.getMessage());
+            return List.of();
+        }
     }
 
     private ExpectedSlot slot(String database, String slot, List<String> clusters) {
@@ -192,8 +194,8 @@ public final class ConfigurationReader {
             int slash = connector.get().indexOf('/');
             String cluster = slash < 0 ? "" : connector.get().substring(0, slash);
             if (!clusters.contains(cluster)) {
-                entries.problem(key + " is '" + connector.get()
-                        + "'; it has to be cluster/connector, with a cluster of " + Option.CLUSTERS.key());
+                entries.problem(key + " is '" + connector.get() + "'; use cluster/connector, with a cluster listed in "
+                        + Option.CLUSTERS.key());
             } else {
                 reference =
                         Optional.of(new ConnectorRef(cluster, connector.get().substring(slash + 1)));
@@ -202,7 +204,7 @@ public final class ConfigurationReader {
         String table = entries.text(Option.SLOT_TABLE, database, slot);
         if (!TABLE.matcher(table).matches()) {
             entries.problem(Option.SLOT_TABLE.key(database, slot) + " is '" + table
-                    + "'; it has to be schema and name, such as public.outbox, and in quotes what SQL wants in quotes");
+                    + "'; use schema.table, such as public.outbox, quoted as in SQL");
         }
         return new ExpectedSlot(
                 database,
@@ -223,7 +225,7 @@ public final class ConfigurationReader {
         Map<String, String> kafka = addresses.kafka(name);
         List<String> groups = Values.names(entries.text(Option.CLUSTER_GROUPS, name));
         if (kafka.isEmpty() && !groups.isEmpty()) {
-            entries.problem(Option.CLUSTER_GROUPS.key(name) + " does nothing without "
+            entries.problem(Option.CLUSTER_GROUPS.key(name) + " has no effect without "
                     + Option.CLUSTER_KAFKA.key(name, "bootstrap.servers"));
         }
         return new ConnectTarget(
@@ -231,7 +233,7 @@ public final class ConfigurationReader {
                 addresses.web(
                         Option.CLUSTER_URL.key(name),
                         entries.text(Option.CLUSTER_URL, name),
-                        "give them as " + Option.CLUSTER_USER.key(name) + " and " + Option.CLUSTER_PASSWORD.key(name)),
+                        "set " + Option.CLUSTER_USER.key(name) + " and " + Option.CLUSTER_PASSWORD.key(name)),
                 entries.optional(Option.CLUSTER_USER, name),
                 entries.optional(Option.CLUSTER_PASSWORD, name),
                 connectors,
@@ -296,7 +298,7 @@ public final class ConfigurationReader {
             Matcher named = NAMED.matcher(key);
             Option list = key.startsWith("database.") ? Option.DATABASES : Option.CLUSTERS;
             if (named.matches() && !(list == Option.DATABASES ? databases : clusters).contains(named.group(1))) {
-                entries.problem(key + " is about " + named.group(1) + ", which is not in " + list.key());
+                entries.problem(key + " refers to " + named.group(1) + ", which is not in " + list.key());
             } else {
                 entries.unknown(key, known);
             }

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.config;
 
 import io.outboxcdc.service.ConfigurationFile;
+import io.outboxcdc.service.Values;
 
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,7 @@ final class Entries {
         for (String name : found) {
             if (!name.matches("[A-Za-z0-9_-]+")) {
                 problem(option.key(names) + " has the name '" + name
-                        + "'; a name is of letters, digits, underscores and hyphens");
+                        + "'; use only letters, digits, underscores and hyphens");
             }
         }
         return found;
@@ -66,7 +67,7 @@ final class Entries {
     }
 
     Optional<Duration> optionalDuration(Option option, String... names) {
-        return parsed(option, Values::duration, Values.DURATION_FORM, names);
+        return parsed(option, Values::duration, names);
     }
 
     long size(Option option, String... names) {
@@ -74,29 +75,23 @@ final class Entries {
     }
 
     Optional<Long> optionalSize(Option option, String... names) {
-        return parsed(option, Values::size, Values.SIZE_FORM, names);
+        return parsed(option, Values::size, names);
     }
 
     boolean isOn(Option option, String... names) {
-        return parsed(option, Values::onOff, "on or off", names).orElse(false);
+        return parsed(option, Values::bool, names).orElse(false);
     }
 
     int port(Option option) {
-        return parsed(
-                        option,
-                        text -> text.matches("\\d{1,5}") && Integer.parseInt(text) <= 65_535
-                                ? Optional.of(Integer.parseInt(text))
-                                : Optional.empty(),
-                        "a number from 0 to 65535")
-                .orElse(0);
+        return parsed(option, Values::port).orElse(0);
     }
 
-    private <T> Optional<T> parsed(Option option, Function<String, Optional<T>> parse, String form, String... names) {
-        String text = text(option, names);
-        Optional<T> value = parse.apply(text);
-        if (value.isEmpty() && !text.isEmpty()) {
-            problem(option.key(names) + " is '" + text + "'; it has to be " + form);
+    private <T> Optional<T> parsed(Option option, Function<String, T> parse, String... names) {
+        try {
+            return optional(option, names).map(parse);
+        } catch (IllegalArgumentException e) {
+            problem(option.key(names) + ": " + e.getMessage());
+            return Optional.empty();
         }
-        return value;
     }
 }

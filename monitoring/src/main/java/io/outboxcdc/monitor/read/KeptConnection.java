@@ -7,9 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.util.Properties;
 
 /**
  * One connection that reads, kept, and made anew with growing pauses after a failure. Everything on it is bounded. Not
@@ -23,14 +21,11 @@ final class KeptConnection implements AutoCloseable {
     private static final String LOGIN_REFUSED = "28";
 
     private static final Logger LOG = LoggerFactory.getLogger(KeptConnection.class);
-    private static final String STATEMENT_TIMEOUT_MILLIS = "2000";
-    private static final String LOCK_TIMEOUT_MILLIS = "500";
-    private static final String SECONDS = "3";
 
     private final String jdbcUrl;
     private final DatabaseTarget target;
     private final Backoff backoff = new Backoff();
-    private @Nullable Connection connection;
+    private @Nullable MonitorSession session;
     private String lastFailure = "not connected yet";
 
     /** To {@code jdbcUrl}, with the login of {@code target}; connects when it is first asked. */
@@ -46,7 +41,7 @@ final class KeptConnection implements AutoCloseable {
 
     /** An answer, or why there is none; after a failure not before a pause that grows. */
     <T> Reading<T> attempt(Query<T> query) {
-        if (connection == null && !backoff.mayTry()) {
+        if (session == null && !backoff.mayTry()) {
             return Reading.unknown(lastFailure);
         }
         try {
@@ -78,10 +73,10 @@ final class KeptConnection implements AutoCloseable {
     /** The views of the slots fail when one is dropped between two looks that they take; the next time it is not there. */
     private <T> T ask(Query<T> query) throws SQLException {
         try {
-            return query.on(open());
+            return session().read(query);
         } catch (SQLException e) {
             if (UNDEFINED_OBJECT.equals(e.getSQLState())) {
-                return query.on(open());
+                return session().read(query);
             }
             throw e;
         }
@@ -95,11 +90,11 @@ final class KeptConnection implements AutoCloseable {
 
     @Override
     public void close() {
-        Connection open = connection;
-        connection = null;
+        MonitorSession open = session;
+        session = null;
         if (open != null) {
             try {
-                open.close();
+                open.connection().close();
             } catch (SQLException e) {
                 LOG.debug("The connection to {} was not closed in order.", target, e);
             }
@@ -107,28 +102,13 @@ final class KeptConnection implements AutoCloseable {
     }
 
     Connection open() throws SQLException {
-        Connection existing = connection;
-        if (existing != null) {
-            return existing;
+        return session().connection();
+    }
+
+    private MonitorSession session() throws SQLException {
+        if (session == null) {
+            session = MonitorSession.open(jdbcUrl, target);
         }
-        Properties properties = new Properties();
-        properties.setProperty("user", target.user());
-        if (!target.password().isEmpty()) {
-            properties.setProperty("password", target.password());
-        }
-        properties.setProperty("ApplicationName", PostgresReader.APPLICATION_NAME);
-        properties.setProperty("loginTimeout", SECONDS);
-        properties.setProperty("connectTimeout", SECONDS);
-        properties.setProperty("socketTimeout", SECONDS);
-        properties.setProperty("tcpKeepAlive", "true");
-        properties.setProperty(
-                "options",
-                "-c statement_timeout=" + STATEMENT_TIMEOUT_MILLIS + " -c lock_timeout=" + LOCK_TIMEOUT_MILLIS
-                        + " -c default_transaction_read_only=on -c search_path=pg_catalog,public"
-                        // Where policies hide rows from the monitor, it must not take them for none.
-                        + " -c row_security=off");
-        Connection fresh = DriverManager.getConnection(jdbcUrl, properties);
-        connection = fresh;
-        return fresh;
+        return session;
     }
 }

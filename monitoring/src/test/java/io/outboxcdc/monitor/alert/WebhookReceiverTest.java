@@ -20,14 +20,15 @@ class WebhookReceiverTest {
 
     /** What would break: a chat gateway that is slow and has taken the message gets the same alert again and again. */
     @Test
-    void aWebhookThatTakesItsTimeHasTakenTheAlert() throws IOException {
+    void aSlowWebhookThatSpeaksOnlyHttp11ReceivesTheAlert() throws IOException {
         CountDownLatch ended = new CountDownLatch(1);
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
                 exchange.getRequestBody().readAllBytes();
                 var unused = ended.await(6, TimeUnit.SECONDS);
-                exchange.sendResponseHeaders(204, -1);
+                // Like servers that cannot handle an h2c upgrade.
+                exchange.sendResponseHeaders(exchange.getRequestHeaders().containsKey("Upgrade") ? 400 : 204, -1);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

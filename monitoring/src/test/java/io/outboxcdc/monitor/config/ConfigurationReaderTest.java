@@ -46,7 +46,7 @@ class ConfigurationReaderTest {
     void aUrlWithoutAHostThatCanBeCalledIsRefused() {
         for (String url : List.of("http://web_hook:8080/secret", "http://one,http://other", "http:///secret")) {
             assertThatThrownBy(() -> read(Map.of("alert.webhook.url", url)))
-                    .hasMessageContaining("alert.webhook.url has no host that can be called")
+                    .hasMessageContaining("alert.webhook.url has no valid host")
                     .hasMessageNotContaining("secret");
         }
     }
@@ -118,12 +118,12 @@ class ConfigurationReaderTest {
                         "database.shop.slot.outbox.connector", "nowhere/x",
                         "database.shop.slot.outbux.table", "a.b")))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("sample.intervall is not an option here; did you mean sample.interval?")
-                .hasMessageContaining("sample.interval is 'soon'; it has to be a number and ms, s, min, h or d")
-                .hasMessageContaining("http.port is '99999'")
-                .hasMessageContaining("action.stop is 'perhaps'; it has to be on or off")
+                .hasMessageContaining("sample.intervall is not a known option; did you mean sample.interval?")
+                .hasMessageContaining("sample.interval: 'soon' is not a duration")
+                .hasMessageContaining("http.port: '99999'")
+                .hasMessageContaining("action.stop: 'perhaps' is not a boolean")
                 .hasMessageContaining("names the environment variable NOT_SET, which is not set")
-                .hasMessageContaining("is 'nowhere/x'; it has to be cluster/connector")
+                .hasMessageContaining("is 'nowhere/x'; use cluster/connector")
                 .hasMessageContaining("did you mean database.shop.slot.outbox.table?");
     }
 
@@ -145,8 +145,8 @@ class ConfigurationReaderTest {
         assertThatThrownBy(() -> read(
                         Map.of("database.shop.upkeep.inbox.consumers", "mail", "database.shop.upkeep.interval", "0s")))
                 .hasMessageContaining(
-                        "database.shop.upkeep.inbox.consumers does nothing without database.shop.upkeep.user")
-                .hasMessageContaining("database.shop.upkeep.interval is 0");
+                        "database.shop.upkeep.inbox.consumers has no effect without database.shop.upkeep.user")
+                .hasMessageContaining("database.shop.upkeep.interval must be greater than 0");
     }
 
     @Test
@@ -172,14 +172,14 @@ class ConfigurationReaderTest {
     @Test
     void aFolderForTheWalThatIsNotThereIsRefused() {
         assertThatThrownBy(() -> read(Map.of("database.shop.wal.path", "/no/such/folder")))
-                .hasMessageContaining("database.shop.wal.path is '/no/such/folder', and there is no such folder");
+                .hasMessageContaining("database.shop.wal.path is '/no/such/folder', which is not a directory");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"jdbc:postgresql://db/shop?password=hush", "jdbc:postgresql://bob:hush@db/shop"})
     void aPasswordBelongsInAVariable(String url) {
         assertThatThrownBy(() -> read(Map.of("database.shop.jdbc.url", url)))
-                .hasMessageContaining("has a password in it")
+                .hasMessageContaining("contains a password")
                 .hasMessageNotContaining("hush");
     }
 
@@ -187,7 +187,7 @@ class ConfigurationReaderTest {
     void soDoesTheOneOfKafkaConnect() {
         assertThatThrownBy(() ->
                         read(Map.of("connect.clusters", "main", "connect.main.url", "http://bob:hush@connect:8083")))
-                .hasMessageContaining("connect.main.url has a user or a password in it")
+                .hasMessageContaining("connect.main.url contains a user or password")
                 .hasMessageNotContaining("hush");
     }
 
@@ -206,30 +206,31 @@ class ConfigurationReaderTest {
                         "http.port", "99999")))
                 .hasMessageContaining("connect.main.kafka.bootstrap.servers is missing")
                 .hasMessageContaining("there is only bootstrap.server")
-                .hasMessageContaining("http.port is '99999'");
+                .hasMessageContaining("http.port: '99999'");
         assertThatThrownBy(() -> read(Map.of(
                         "connect.clusters", "main",
                         "connect.main.url", "http://connect:8083",
                         "connect.main.kafka.bootstrap.servers", "one:9092, two")))
-                .hasMessageContaining("connect.main.kafka.bootstrap.servers has to be host:port");
+                .hasMessageContaining(
+                        "connect.main.kafka.bootstrap.servers must be a comma-separated list of host:port");
     }
 
     @Test
     void aSettingOfADatabaseOrClusterThatIsNotListedSaysSo() {
         assertThatThrownBy(() -> read(Map.of("database.billing.password", "hush", "connect.main.url", "http://c:8083")))
-                .hasMessageContaining("database.billing.password is about billing, which is not in databases")
-                .hasMessageContaining("connect.main.url is about main, which is not in connect.clusters")
+                .hasMessageContaining("database.billing.password refers to billing, which is not in databases")
+                .hasMessageContaining("connect.main.url refers to main, which is not in connect.clusters")
                 .hasMessageNotContaining("hush");
     }
 
     @Test
     void anAddressForAlertsThatIsNotOfTheWebSaysWhatItIs() {
         assertThatThrownBy(() -> read(Map.of("alert.webhook.url", "ftp://user:hush@x")))
-                .hasMessageContaining("alert.webhook.url begins with ftp://; it has to begin with http:// or https://")
+                .hasMessageContaining("alert.webhook.url must be host:port, or begin with http:// or https://")
                 .hasMessageNotContaining("hush");
         assertThatThrownBy(() -> read(Map.of("alert.webhook.url", "http://user:hush@x")))
                 .hasMessageContaining(
-                        "alert.webhook.url has a user or a password in it; alerts are sent without a login")
+                        "alert.webhook.url contains a user or password; alerts are sent without authentication")
                 .hasMessageNotContaining("connect.")
                 .hasMessageNotContaining("hush");
     }

@@ -5,7 +5,8 @@ import io.outboxcdc.relay.publish.KafkaSettings;
 import io.outboxcdc.router.OutboxRouter;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
-import io.outboxcdc.service.PostgresUrl;
+import io.outboxcdc.service.DatabaseOptions;
+import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.ConfigException;
@@ -59,7 +60,11 @@ public final class ConfigurationReader {
         return read(ConfigurationFile.read(file, environment));
     }
 
-    static Configuration read(ConfigurationFile file) throws ConfigurationException {
+    public static Configuration read(ConfigurationFile file) throws ConfigurationException {
+        new DatabaseOptions(RelayOption.JDBC_URL.key(), RelayOption.JDBC_USER.key(), RelayOption.JDBC_PASSWORD.key())
+                .resolve(file, true);
+        Endpoint.KAFKA_BOOTSTRAP_SERVERS.applyTo(
+                file, RelayOption.KAFKA + CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
         ConfigurationReader reader = new ConfigurationReader(file);
         reader.check();
         file.throwIfWrong();
@@ -73,6 +78,14 @@ public final class ConfigurationReader {
                 own.put(key, value);
             }
         });
+        for (RelayOption option : RelayOption.values()) {
+            try {
+                own.computeIfPresent(option.key(), (key, text) -> option.normalize(text));
+            } catch (IllegalArgumentException e) {
+                file.problem(option.key() + ": " + e.getMessage());
+                own.remove(option.key());
+            }
+        }
         for (ConfigValue value : RelayOption.definition().validate(own)) {
             value.errorMessages().forEach(file::problem);
             values.put(value.name(), value.value());
@@ -80,7 +93,7 @@ public final class ConfigurationReader {
         List<String> known =
                 Arrays.stream(RelayOption.values()).map(RelayOption::key).toList();
         own.keySet().stream().filter(key -> !known.contains(key)).sorted().forEach(key -> file.unknown(key, known));
-        checkUrl(own.getOrDefault(RelayOption.JDBC_URL.key(), ""));
+
         checkKafka();
         readTable();
         try {
@@ -91,17 +104,7 @@ public final class ConfigurationReader {
         if (values.get(RelayOption.LEASE.key()) instanceof Long lease
                 && values.get(RelayOption.POLL_MAX.key()) instanceof Long poll
                 && poll > lease) {
-            file.problem(RelayOption.POLL_MAX.key() + " is longer than " + RelayOption.LEASE.key());
-        }
-    }
-
-    private void checkUrl(String url) {
-        if (!url.isEmpty() && !url.startsWith("jdbc:postgresql:")) {
-            file.problem(RelayOption.JDBC_URL.key() + " has to begin with jdbc:postgresql:");
-        }
-        if (PostgresUrl.hasPassword(url)) {
-            file.problem(RelayOption.JDBC_URL.key() + " has a password in it; give it as "
-                    + RelayOption.JDBC_PASSWORD.key() + ", by ${env:NAME}");
+            file.problem(RelayOption.POLL_MAX.key() + " must not exceed " + RelayOption.LEASE.key());
         }
     }
 
@@ -117,11 +120,11 @@ public final class ConfigurationReader {
         Map<String, String> kafka = file.under(RelayOption.KAFKA);
         if (!kafka.containsKey(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)) {
             file.problem(RelayOption.KAFKA + CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG
-                    + " is missing: where Kafka is, host:port");
+                    + " is missing; set it to host:port, or export KAFKA_BOOTSTRAP_SERVERS");
         }
         KafkaSettings.reserved().stream()
                 .filter(kafka::containsKey)
-                .forEach(key -> file.problem(RelayOption.KAFKA + key + " is the relay's own matter; leave it out"));
+                .forEach(key -> file.problem(RelayOption.KAFKA + key + " is set by the relay; remove it"));
     }
 
     private Configuration configuration() {

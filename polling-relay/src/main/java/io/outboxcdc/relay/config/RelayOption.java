@@ -1,5 +1,6 @@
 package io.outboxcdc.relay.config;
 
+import io.outboxcdc.service.Values;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.NonEmptyString;
@@ -148,6 +149,20 @@ public enum RelayOption {
     /** Its name in the file. */
     public String key() {
         return key;
+    }
+
+    /** Converts a value of the shared grammar to what {@link ConfigDef} reads. A bare number has the unit in the option's name. */
+    String normalize(String text) {
+        if (type == ConfigDef.Type.BOOLEAN) {
+            return String.valueOf(Values.bool(text));
+        }
+        if (text.strip().matches("[+-]?\\d+")) {
+            return text;
+        }
+        if (key.endsWith(".ms")) {
+            return String.valueOf(Values.duration(text).toMillis());
+        }
+        return key.endsWith(".bytes") ? String.valueOf(Values.size(text)) : text;
     }
 
     String doc() {

@@ -60,16 +60,57 @@ class ConfigurationReaderTest {
                         "kafka.acks", "1",
                         "router.tabel.field.event.key", "x")))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("jdbc.url has to begin with jdbc:postgresql:")
-                .hasMessageContaining("jdbc.url has a password in it")
-                .hasMessageContaining("batch.max.row is not an option here; did you mean batch.max.rows?")
+                .hasMessageContaining("jdbc.url: not a valid PostgreSQL URL")
+                .hasMessageContaining("jdbc.url contains a password")
+                .hasMessageContaining("batch.max.row is not a known option; did you mean batch.max.rows?")
                 .hasMessageContaining("many")
                 .hasMessageContaining("lease.duration.ms")
                 .hasMessageContaining("names the environment variable NOT_SET, which is not set")
-                .hasMessageContaining("kafka.transactional.id is the relay's own matter")
-                .hasMessageContaining("kafka.acks is the relay's own matter")
+                .hasMessageContaining("kafka.transactional.id is set by the relay")
+                .hasMessageContaining("kafka.acks is set by the relay")
                 .hasMessageContaining("table.field.event.key")
                 .hasMessageNotContaining("hush");
+    }
+
+    @Test
+    void valuesUseTheSharedGrammar() throws ConfigurationException {
+        Configuration configuration = read(Map.of(
+                "retention.ms",
+                "1h30m",
+                "lease.duration.ms",
+                "20000",
+                "batch.max.bytes",
+                "16MiB",
+                "topics.create",
+                "off",
+                "jdbc.url",
+                "postgres://me@db/shop"));
+
+        assertThat(configuration.retention().keep()).hasMinutes(90);
+        assertThat(configuration.lease()).hasSeconds(20);
+        assertThat(configuration.batches().mostBytes()).isEqualTo(16 << 20);
+        assertThat(configuration.topics().create()).isFalse();
+        assertThat(configuration.database().url()).isEqualTo("jdbc:postgresql://db:5432/shop");
+        assertThat(configuration.database().user()).isEqualTo("me");
+    }
+
+    @Test
+    void genericVariablesFillGapsButNeverRedirectAConfiguredRelay() throws ConfigurationException {
+        Map<String, String> exported = Map.of(
+                "JDBC_URL",
+                "jdbc:postgresql://up:1/x?user=u&password=hush",
+                "KAFKA_BOOTSTRAP_SERVERS",
+                "up:2",
+                "PGUSER",
+                "other");
+
+        Configuration withoutFile = ConfigurationReader.read(ConfigurationFile.of("f", Map.of(), exported));
+
+        assertThat(withoutFile.database().url()).isEqualTo("jdbc:postgresql://up:1/x");
+        assertThat(withoutFile.database().password()).isEqualTo("hush");
+        assertThat(withoutFile.kafka().given()).containsEntry("bootstrap.servers", "up:2");
+        assertThat(ConfigurationReader.read(ConfigurationFile.of("f", LEAST, exported)))
+                .isEqualTo(read(Map.of()));
     }
 
     @Test

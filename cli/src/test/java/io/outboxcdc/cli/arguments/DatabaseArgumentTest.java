@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.service.PostgresUrl;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,7 +18,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: a slip of one character puts a password into a job's log, and into the server's. */
-class JdbcUrlTextTest {
+class DatabaseArgumentTest {
 
     @ParameterizedTest
     @ValueSource(
@@ -31,9 +32,14 @@ class JdbcUrlTextTest {
                 ",/shop?user=me&password=hunter2"
             })
     void everyCommandRefusesAMistypedUrlBeforeItConnects(String address) {
-        for (String command : List.of("verify", "maintain", "deploy", "up")) {
-            assertThat(refusal(command, "--jdbc-url", "jdbc:postgresql://" + address))
-                    .contains("Invalid value for option '--jdbc-url'")
+        System.setProperty("outbox.home", "..");
+        for (String command : List.of(
+                "verify --bootstrap-servers=s:1",
+                "maintain",
+                "deploy ../connector-configs/outbox-connector.json",
+                "up")) {
+            assertThat(refusal((command + " --jdbc-url jdbc:postgresql://" + address).split(" ")))
+                    .contains("--jdbc-url", "Expected jdbc:postgresql://")
                     .doesNotContain("hunter2");
         }
     }
@@ -43,7 +49,9 @@ class JdbcUrlTextTest {
     void aPasswordInItsPlaceMayHoldAnything(String parameters) {
         String url = "jdbc:postgresql://db/shop?" + parameters;
 
-        assertThat(new JdbcUrlText().convert(url)).isEqualTo(url);
+        assertThat(PostgresUrl.parse(url, Map.of()).parameters().entrySet())
+                .map(Object::toString)
+                .containsExactlyInAnyOrder(parameters.split("&"));
     }
 
     @ParameterizedTest

@@ -1,0 +1,144 @@
+package io.outboxcdc.it.sql;
+
+import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.monitor.config.ConfigurationReader;
+import io.outboxcdc.monitor.read.PostgresReader;
+import io.outboxcdc.service.ConfigurationFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** The ways in which users reach their database: libpq settings, several hosts, and a pooler. */
+class ConnectionInputIT extends EachPostgresVersion {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void theCliAcceptsEveryFormOfAddress() throws Exception {
+        database.apply();
+        String server = "127.0.0.1:" + database.port();
+        String name = database.name();
+
+        for (Map<String, String> environment : List.of(
+                Map.of("JDBC_URL", "postgres://postgres@" + server + "/" + name + "?connect_timeout=9"),
+                Map.of(
+                        "JDBC_URL",
+                        "jdbc:postgresql://" + server + "," + server + "/" + name + "?tcpKeepAlive=true",
+                        "PGUSER",
+                        "postgres"),
+                Map.of(
+                        "PGHOST",
+                        "127.0.0.1",
+                        "PGPORT",
+                        "" + database.port(),
+                        "PGDATABASE",
+                        name,
+                        "PGUSER",
+                        "postgres"))) {
+            for (String command : List.of("maintain", "slot drop outbox --without-connector")) {
+                StringWriter output = new StringWriter();
+                int exit = Outboxctl.run(
+                        environment, new PrintWriter(output), new PrintWriter(output), command.split(" "));
+
+                assertThat(exit)
+                        .as("%s with %s: %s", command, environment, output)
+                        .isZero();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"transaction,extra_float_digits", "transaction,options", "session,extra_float_digits"})
+    @RequiresProgram("pgbouncer")
+    void theMonitorReadsThroughPgBouncerAndLeavesNoSessionState(String mode, String ignored) throws Exception {
+        database.apply();
+        int port;
+        try (ServerSocket free = new ServerSocket(0)) {
+            port = free.getLocalPort();
+        }
+        String url = "jdbc:postgresql://127.0.0.1:" + port + "/" + database.name();
+        Process pooler = startPgBouncer(port, mode, ignored);
+        try {
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .until(() -> !sessionState(url).isEmpty());
+            String before = sessionState(url);
+            ConfigurationFile file = ConfigurationFile.of("test", Map.of(), Map.of("JDBC_URL", url));
+
+            try (PostgresReader reader = new PostgresReader(
+                            ConfigurationReader.read(file, Set.of()).databases().get(0));
+                    Connection blocker = database.connect();
+                    Statement lock = blocker.createStatement()) {
+                // Makes the optional table size query fail on its lock timeout.
+                lock.execute("BEGIN; LOCK TABLE outbox");
+                assertThat(reader.read().reason()).isEmpty();
+                lock.execute("ROLLBACK");
+                // More samples than the driver's threshold for preparing a statement.
+                for (int sample = 0; sample < 7; sample++) {
+                    assertThat(reader.read().value().orElseThrow().slots()).hasSize(1);
+                }
+                reader.emitHeartbeat();
+            }
+
+            assertThat(sessionState(url)).isEqualTo(before);
+        } finally {
+            pooler.destroy();
+            pooler.waitFor();
+        }
+    }
+
+    private Process startPgBouncer(int port, String mode, String ignored) throws IOException {
+        // PgBouncer refuses to run as root.
+        String user = System.getProperty("user.name").equals("root") ? "user = nobody" : "";
+        Path settings = Files.writeString(
+                folder.resolve("pgbouncer.ini"), """
+    [databases]
+    * = host=127.0.0.1 port=%d user=outbox_monitor
+    [pgbouncer]
+    listen_addr = 127.0.0.1
+    listen_port = %d
+    unix_socket_dir =
+    auth_type = any
+    default_pool_size = 1
+    pool_mode = %s
+    ignore_startup_parameters = %s
+    %s
+    """.formatted(database.port(), port, mode, ignored, user));
+        return new ProcessBuilder("pgbouncer", settings.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile())
+                .start();
+    }
+
+    private static String sessionState(String url) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url, "outbox_monitor", "");
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(
+                        "SELECT (pg_backend_pid(), current_setting('statement_timeout'), current_setting('search_path'),"
+                                + " current_setting('transaction_read_only'), (SELECT count(*) FROM pg_prepared_statements))::text")) {
+            row.next();
+            return row.getString(1);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.outboxcdc.monitor.config;
+
+import io.outboxcdc.service.ConfigurationFile;
+import io.outboxcdc.service.DatabaseOptions;
+import io.outboxcdc.service.Endpoint;
+import io.outboxcdc.service.Values;
+
+import java.util.List;
+import java.util.Map;
+
+/** Merges connection flags and environment variables into the configuration. They describe one database and one cluster. */
+final class ConnectionDefaults {
+    private static final String NAME = "main";
+
+    private ConnectionDefaults() {}
+
+    static void apply(ConfigurationFile file) {
+        Map<String, String> environment = file.environment();
+        boolean implicit = !file.has(Option.DATABASES.key())
+                && Endpoint.JDBC_URL.value(environment).isPresent();
+        if (implicit) {
+            file.set(Option.DATABASES.key(), NAME);
+        }
+        if (!file.has(Option.CLUSTERS.key())
+                && (Endpoint.CONNECT_URL.isOverridden(environment)
+                        || (implicit && Endpoint.CONNECT_URL.value(environment).isPresent()))) {
+            file.set(Option.CLUSTERS.key(), NAME);
+        }
+        List<String> databases = names(file, Option.DATABASES, Endpoint.JDBC_URL);
+        List<String> clusters = names(file, Option.CLUSTERS, Endpoint.CONNECT_URL, Endpoint.KAFKA_BOOTSTRAP_SERVERS);
+        if (implicit && !file.has(Option.DATABASE_SLOTS.key(NAME))) {
+            file.set(Option.DATABASE_SLOTS.key(NAME), "outbox");
+            if (clusters.size() == 1) {
+                setIfAbsent(file, Option.SLOT_CONNECTOR.key(NAME, "outbox"), clusters.get(0) + "/outbox");
+            }
+        }
+        for (String name : databases) {
+            new DatabaseOptions(
+                            Option.DATABASE_URL.key(name),
+                            Option.DATABASE_USER.key(name),
+                            Option.DATABASE_PASSWORD.key(name))
+                    .resolve(file, databases.size() == 1);
+        }
+        if (clusters.size() == 1) {
+            cluster(file, clusters.get(0));
+        }
+    }
+
+    private static void cluster(ConfigurationFile file, String name) {
+        boolean fromEnvironment = Endpoint.CONNECT_URL.applyTo(file, Option.CLUSTER_URL.key(name));
+        if (fromEnvironment) {
+            setIfAbsent(file, Option.CLUSTER_USER.key(name), file.environment().getOrDefault("CONNECT_USER", ""));
+            setIfAbsent(
+                    file, Option.CLUSTER_PASSWORD.key(name), file.environment().getOrDefault("CONNECT_PASSWORD", ""));
+        }
+        // Reading Kafka is optional, so a generic variable alone does not turn it on for a cluster of the file.
+        if (fromEnvironment
+                || Endpoint.KAFKA_BOOTSTRAP_SERVERS.isOverridden(file.environment())
+                || !file.under(Option.CLUSTER_KAFKA.key(name, "")).isEmpty()) {
+            Endpoint.KAFKA_BOOTSTRAP_SERVERS.applyTo(file, Option.CLUSTER_KAFKA.key(name, "bootstrap.servers"));
+        }
+    }
+
+    private static List<String> names(ConfigurationFile file, Option list, Endpoint... endpoints) {
+        List<String> names = Values.names(file.entries().getOrDefault(list.key(), ""));
+        for (Endpoint endpoint : endpoints) {
+            if (names.size() != 1 && endpoint.isOverridden(file.environment())) {
+                file.problem("%s (%s) needs exactly one entry in %s, which has %d"
+                        .formatted(endpoint.flag(), endpoint.ownVariable(), list.key(), names.size()));
+            }
+        }
+        return names;
+    }
+
+    private static void setIfAbsent(ConfigurationFile file, String key, String value) {
+        if (!file.has(key)) {
+            file.set(key, value);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.outboxcdc.monitor.config;
+
+import io.outboxcdc.service.ConfigurationException;
+import io.outboxcdc.service.ConfigurationFile;
+import org.junit.jupiter.api.Test;
+
+import java.util.Map;
+import java.util.Set;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class ConnectionDefaultsTest {
+    private static final Map<String, String> EXPORTED = Map.of(
+            "JDBC_URL",
+            "jdbc:postgresql://up:1/x?user=u&password=hush",
+            "KAFKA_BOOTSTRAP_SERVERS",
+            "up:2",
+            "CONNECT_URL",
+            "up:3");
+
+    @Test
+    void theVariablesThatUpPrintsAreAWholeConfiguration() throws ConfigurationException {
+        Configuration configuration = read(Map.of(), EXPORTED);
+
+        assertThat(configuration.databases().get(0).jdbcUrl()).isEqualTo("jdbc:postgresql://up:1/x");
+        assertThat(configuration.databases().get(0).user()).isEqualTo("u");
+        assertThat(configuration.secrets()).containsExactly("hush");
+        assertThat(configuration.clusters().get(0).url()).hasToString("http://up:3");
+        assertThat(configuration.clusters().get(0).connectors()).containsExactly("outbox");
+        assertThat(configuration.clusters().get(0).kafka()).containsEntry("bootstrap.servers", "up:2");
+    }
+
+    @Test
+    void genericVariablesDoNotChangeACompleteFile() throws ConfigurationException {
+        assertThat(read(file("postgres://db/shop"), EXPORTED)).isEqualTo(read(file("postgres://db/shop"), Map.of()));
+    }
+
+    @Test
+    void aUrlFromAVariableMayContainThePassword() throws ConfigurationException {
+        assertThat(read(file("${env:JDBC_URL}"), EXPORTED).databases().get(0).password())
+                .isEqualTo("hush");
+    }
+
+    @Test
+    void anOverrideIsAmbiguousWithTwoDatabases() {
+        assertThatThrownBy(() -> read(Map.of("databases", "a,b"), Map.of("OUTBOX_JDBC_URL", "postgres://db/shop")))
+                .hasMessageContainingAll("OUTBOX_JDBC_URL", "exactly one");
+    }
+
+    private static Map<String, String> file(String url) {
+        return Map.of("databases", "shop", "database.shop.jdbc.url", url, "database.shop.slots", "outbox");
+    }
+
+    private static Configuration read(Map<String, String> file, Map<String, String> environment)
+            throws ConfigurationException {
+        return ConfigurationReader.read(ConfigurationFile.of("f", file, environment), Set.of());
+    }
+}

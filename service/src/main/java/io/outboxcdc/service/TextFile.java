@@ -1,0 +1,64 @@
+package io.outboxcdc.service;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** Reads configuration text as editors and shells save it: UTF-8 or UTF-16, with or without a byte order mark. */
+public final class TextFile {
+    private static final int LIMIT_MB = 16;
+
+    private TextFile() {}
+
+    /**
+     * Reads a file or a pipe.
+     *
+     * @throws IOException with a reason to print after the file's name; it quotes no content
+     */
+    public static String read(Path file) throws IOException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes((LIMIT_MB << 20) + 1);
+        } catch (NoSuchFileException e) {
+            throw new IOException("no such file", e);
+        } catch (AccessDeniedException e) {
+            throw new IOException("permission denied", e);
+        }
+        if (bytes.length > LIMIT_MB << 20) {
+            throw new IOException("it is larger than the limit of " + LIMIT_MB + " MB");
+        }
+        Charset charset = charset(bytes);
+        CharBuffer decoded = CharBuffer.allocate(bytes.length);
+        boolean malformed = charset.newDecoder()
+                .decode(ByteBuffer.wrap(bytes), decoded, true)
+                .isError();
+        String text = decoded.flip().toString();
+        if (malformed || text.indexOf(0) >= 0) {
+            long line = 1
+                    + text.chars().takeWhile(c -> c != 0).filter(c -> c == '\n').count();
+            throw new IOException("line " + line + " is not " + charset + " text; save it as UTF-8");
+        }
+        // Concatenated files have a mark at the start of each part.
+        return text.replaceAll("(?m)^\uFEFF+", "");
+    }
+
+    /** Without a mark, UTF-16 shows in the zero byte of the first character, which is ASCII in any configuration. */
+    private static Charset charset(byte[] bytes) {
+        if (bytes.length < 2) {
+            return StandardCharsets.UTF_8;
+        }
+        if (bytes[0] == 0 || (bytes[0] == (byte) 0xFE && bytes[1] == (byte) 0xFF)) {
+            return StandardCharsets.UTF_16BE;
+        }
+        return bytes[1] == 0 || (bytes[0] == (byte) 0xFF && bytes[1] == (byte) 0xFE)
+                ? StandardCharsets.UTF_16LE
+                : StandardCharsets.UTF_8;
+    }
+}
