@@ -213,7 +213,11 @@ class ModuleArrowsTest {
                 .resideInAPackage("io.outboxcdc.monitor.core..")
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
-                        "io.outboxcdc.monitor.core..", "io.outboxcdc.admin..", "java..", "org.jspecify.annotations.."));
+                        "io.outboxcdc.monitor.core..",
+                        "io.outboxcdc.admin..",
+                        "org.postgresql.replication",
+                        "java..",
+                        "org.jspecify.annotations.."));
 
         rule.check(OURS);
     }

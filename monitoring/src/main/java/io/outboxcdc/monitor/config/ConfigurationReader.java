@@ -1,11 +1,11 @@
 package io.outboxcdc.monitor.config;
 
+import io.outboxcdc.admin.check.SecretRules;
 import io.outboxcdc.monitor.config.Configuration.Actions;
 import io.outboxcdc.monitor.config.Configuration.Alerts;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
 import io.outboxcdc.monitor.core.ExpectedSlot;
 import io.outboxcdc.monitor.core.ExpectedSlot.ConnectorRef;
-import io.outboxcdc.monitor.core.SecretRules;
 import io.outboxcdc.monitor.core.Thresholds;
 import io.outboxcdc.monitor.read.ConnectTarget;
 import io.outboxcdc.monitor.read.DatabaseTarget;

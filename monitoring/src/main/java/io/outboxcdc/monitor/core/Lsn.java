@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.core;
 
+import org.postgresql.replication.LogSequenceNumber;
 /**
  * A position in the write-ahead log, in bytes since its beginning.
  *
@@ -7,14 +8,13 @@ package io.outboxcdc.monitor.core;
  */
 public record Lsn(long position) implements Comparable<Lsn> {
 
-    private static final int LOW_BITS = 32;
-    private static final int HEX = 16;
-
     /** Reads PostgreSQL's text form, {@code 16/B374D848}. */
     public static Lsn parse(String text) {
-        int slash = text.indexOf('/');
-        return new Lsn((Long.parseLong(text, 0, slash, HEX) << LOW_BITS)
-                | Long.parseLong(text, slash + 1, text.length(), HEX));
+        // The driver turns malformed text into position 0, or truncates it.
+        if (!text.matches("\\p{XDigit}{1,8}/\\p{XDigit}{1,8}")) {
+            throw new NumberFormatException("Not an LSN such as 16/B374D848: " + text);
+        }
+        return new Lsn(LogSequenceNumber.valueOf(text).asLong());
     }
 
     /** Bytes from {@code earlier} to here; negative when it is not earlier. */
@@ -40,6 +40,6 @@ public record Lsn(long position) implements Comparable<Lsn> {
     /** PostgreSQL's text form. */
     @Override
     public String toString() {
-        return "%X/%X".formatted(position >>> LOW_BITS, position & 0xFFFF_FFFFL);
+        return LogSequenceNumber.valueOf(position).asString();
     }
 }
