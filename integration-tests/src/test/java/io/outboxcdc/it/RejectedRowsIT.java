@@ -57,15 +57,15 @@ class RejectedRowsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, true", "true, false", "false, true"})
-    void aDroppedEnumDoesNotBlockLaterRows(boolean ourConnector, boolean unknownTypes) throws Exception {
-        ConnectorVariant connector = create("enum_" + ourConnector + "_" + unknownTypes)
-                .with("include.unknown.datatypes", String.valueOf(unknownTypes));
-        String migrate = "CREATE TYPE %1$s_%2$d AS ENUM ('Order');"
-                + " ALTER TABLE %1$s ALTER aggregate_type TYPE %1$s_%2$d USING aggregate_type::text::%1$s_%2$d";
-        database.execute(migrate.formatted(name, 1));
+    @CsvSource({"true, aggregate_type", "true, payload", "false, aggregate_type"})
+    void aDroppedEnumDoesNotBlockLaterRows(boolean ourConnector, String column) throws Exception {
+        ConnectorVariant connector = create("enum_" + ourConnector + "_" + column);
+        database.execute("ALTER TABLE " + name + " ALTER payload DROP DEFAULT");
+        String migrate = "CREATE TYPE %1$s_%2$d AS ENUM ('Order', '{}');"
+                + " ALTER TABLE %1$s ALTER %3$s TYPE %1$s_%2$d USING %3$s::text::%1$s_%2$d";
+        database.execute(migrate.formatted(name, 1, column));
         UUID before = insert("Order");
-        database.execute(migrate.formatted(name, 2) + "; DROP TYPE " + name + "_1");
+        database.execute(migrate.formatted(name, 2, column) + "; DROP TYPE " + name + "_1");
         UUID after = insert("Order");
 
         deliver(
@@ -78,7 +78,7 @@ class RejectedRowsIT {
                 "Order",
                 after);
 
-        if (unknownTypes) {
+        if (column.equals("aggregate_type")) {
             assertThat(topics.idsOf(name + ".Order")).containsExactly(before, after);
         } else {
             assertThat(reason(before)).isEqualTo("COLUMN_UNDECODABLE");
@@ -148,7 +148,7 @@ class RejectedRowsIT {
     }
 
     private UUID insert(String type) throws SQLException {
-        return insert(type, "payload", "DEFAULT");
+        return insert(type, "payload", "'{}'");
     }
 
     private UUID insert(String type, String column, String value) throws SQLException {

@@ -11,8 +11,8 @@ import java.util.Properties;
 
 /**
  * Keeps a column whose enum or domain was dropped before the connector read the row. Debezium looks types up in the current catalog
- * and omits such a column, which the router cannot tell from a wrong option. The value is PostgreSQL's text if {@code
- * include.unknown.datatypes} is true, and otherwise null.
+ * and omits such a column, which the router cannot tell from a wrong option. The value is PostgreSQL's text, or null if
+ * Debezium does not supply it; {@code include.unknown.datatypes=true} makes it do so.
  *
  * <p>{@link OutboxConnector} adds this converter itself. With the stock connector, list it in {@code converters}.
  */
