@@ -153,6 +153,11 @@ BEGIN
         CREATE INDEX inbox_message_retry ON public.inbox_message (consumer, next_attempt_at)
             WHERE state = 'waiting' AND attempts > 0;
     END IF;
+    -- For the monitor, which counts parked messages however many others wait.
+    IF NOT EXISTS (SELECT FROM pg_indexes WHERE schemaname = 'public' AND tablename = 'inbox_message'
+            AND indexname = 'inbox_message_parked') THEN
+        CREATE INDEX inbox_message_parked ON public.inbox_message (consumer) WHERE state = 'parked';
+    END IF;
 END
 $indexes$;
 
@@ -206,6 +211,8 @@ $ownership$;
 
 GRANT SELECT, INSERT ON public.inbox TO inbox_consumer;
 GRANT SELECT, INSERT, UPDATE, DELETE ON public.inbox_message TO inbox_consumer;
+-- Enough to count parked messages. The outbox's monitor role may not exist on a consumer's server.
+GRANT SELECT (consumer, state) ON public.inbox_message TO pg_monitor;
 
 COMMENT ON TABLE public.inbox IS
     'Messages that a consumer has taken responsibility for: claimed in the transaction of their effect.';

@@ -1,0 +1,104 @@
+package io.outboxcdc.admin.deadletter;
+
+import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.kafka.TopicScanner.Range;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The table {@code <outbox>_dead_letter}, which the first redrive or discard creates. It lists every letter of its outbox up to its highest
+ * offset, so only newer letters need to be read from Kafka. It is in PostgreSQL so that it commits together with a redriven row.
+ *
+ * @param exists without the table, all letters are unresolved
+ */
+public record DeadLetterJournal(Connection connection, TableId table, boolean exists) {
+
+    private static final String SUFFIX = "_dead_letter";
+    private static final int MAX_NAME_BYTES = 63;
+    private static final String EXISTS = """
+            SELECT FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE nspname = ? AND relname = ? AND attname = 'letter_fingerprint'""";
+    private static final String IN_RANGE =
+            " FROM %s WHERE topic_id = ? AND record_partition = ? AND record_offset >= ?";
+
+    public static DeadLetterJournal of(Connection connection, TableId outbox) throws SQLException {
+        String name = outbox.name() + SUFFIX;
+        if (name.getBytes(UTF_8).length > MAX_NAME_BYTES) {
+            name = "outbox_" + Integer.toHexString(name.hashCode()) + SUFFIX;
+        }
+        return new DeadLetterJournal(
+                connection,
+                new TableId(outbox.schema(), name),
+                new Queries(connection)
+                        .first(EXISTS, row -> true, outbox.schema(), name)
+                        .isPresent());
+    }
+
+    /** The {@linkplain DeadLetter#fingerprint fingerprints} of all letters of discarded events, including those of earlier redrives. */
+    public Set<UUID> discarded() throws SQLException {
+        return Set.copyOf(query(
+                "SELECT letter_fingerprint FROM %1$s WHERE state = 'discarded' UNION ALL SELECT letter_fingerprint FROM %1$s WHERE state = 'redriven'"
+                        + " AND event_id IN (SELECT event_id FROM %1$s WHERE state = 'discarded' AND event_id <> '')",
+                row -> row.getObject(1, UUID.class)));
+    }
+
+    /** {@code redriven}, {@code discarded} or {@code delivered} for those of the letters that are resolved, by fingerprint. */
+    Map<UUID, String> resolutions(List<DeadLetter> letters) throws SQLException {
+        Map<UUID, String> states = new HashMap<>();
+        query(
+                        "SELECT letter_fingerprint, state FROM %s WHERE letter_fingerprint = ANY (?) AND state <> 'unresolved'",
+                        row -> Map.entry(row.getObject(1, UUID.class), row.getString(2)),
+                        connection.createArrayOf(
+                                "uuid",
+                                letters.stream().map(DeadLetter::fingerprint).toArray()))
+                .forEach(state -> states.put(state.getKey(), state.getValue()));
+        return states;
+    }
+
+    /** The offset after the last letter that the journal lists. */
+    long end(Range range) throws SQLException {
+        return inRange(
+                        "SELECT record_offset + 1" + IN_RANGE + " ORDER BY record_offset DESC LIMIT 1",
+                        range,
+                        row -> row.getLong(1))
+                .stream()
+                .findFirst()
+                .orElse(range.start());
+    }
+
+    long firstUnresolved(Range range) throws SQLException {
+        long end = end(range);
+        return inRange(
+                        "SELECT record_offset" + IN_RANGE + " AND state = 'unresolved' ORDER BY 1 LIMIT 1",
+                        range,
+                        row -> Math.min(end, row.getLong(1)))
+                .stream()
+                .findFirst()
+                .orElse(end);
+    }
+
+    List<Map.Entry<String, Long>> unresolvedBefore(Range range, long end) throws SQLException {
+        return inRange(
+                "SELECT reason, count(*)" + IN_RANGE + " AND state = 'unresolved' AND record_offset < " + end
+                        + " GROUP BY 1",
+                range,
+                row -> Map.entry(row.getString(1), row.getLong(2)));
+    }
+
+    private <T> List<T> inRange(String sql, Range range, Queries.RowMapper<T> mapper) throws SQLException {
+        return query(sql, mapper, range.topicId(), range.partition().partition(), range.start());
+    }
+
+    private <T> List<T> query(String sql, Queries.RowMapper<T> mapper, Object... values) throws SQLException {
+        return exists ? new Queries(connection).list(sql.formatted(table.sql()), mapper, values) : List.of();
+    }
+}
