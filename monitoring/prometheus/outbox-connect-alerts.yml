@@ -8,7 +8,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Kafka has refused records of the connector (connector {{ $labels.connector }})
+          summary: Kafka rejected records from the connector (connector {{ $labels.connector }})
           runbook_url: docs/how-to/watch-the-connect-worker.md#outboxrecordsrefused
       - alert: OutboxRecordsSkipped
         expr: 'kafka_connect_task_skipped_records_total > 0 unless kafka_connect_task_skipped_records_total == last_over_time(kafka_connect_task_skipped_records_total[5m] offset 10m)'
@@ -16,7 +16,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Kafka Connect has dropped records for good (connector {{ $labels.connector }})
+          summary: Kafka Connect permanently dropped records (connector {{ $labels.connector }})
           runbook_url: docs/how-to/watch-the-connect-worker.md#outboxrecordsskipped
       - alert: OutboxConnectorNotRunning
         expr: 'kafka_connect_connector_status{status!="running"} == 1'
@@ -25,7 +25,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The connector does not run (connector {{ $labels.connector }}, status {{ $labels.status }})
+          summary: The connector is not running (connector {{ $labels.connector }}, status {{ $labels.status }})
           runbook_url: docs/how-to/watch-the-connect-worker.md#outboxconnectornotrunning
       - alert: OutboxWorkerSilent
         expr: 'absent(kafka_connect_worker_tasks)'

@@ -1382,7 +1382,7 @@ tests:
           - exp_labels:
               severity: page
             exp_annotations:
-              summary: "The slot monitor takes no samples"
+              summary: "The slot monitor is not sampling"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxmonitorsilent
   - name: OutboxMonitorSilent does not fire while samples are taken
     interval: 1m

@@ -16,7 +16,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The slot can never be read again (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The slot has been invalidated (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotlost
       - alert: OutboxOffsetGap
         expr: '(outbox_slot_offset_gap_bytes > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxOffsetGap", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -24,7 +24,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Rows between offset and slot are never delivered (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: Events between the stored offset and the slot were skipped (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxoffsetgap
       - alert: OutboxOffsetAhead
         expr: '((outbox_slot_offset_ahead_bytes > 0 or outbox_slot_skipped_bytes > 0) or outbox_slot_server_changed == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxOffsetAhead", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -32,7 +32,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The connector's offset lies beyond what it has read here (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The stored offset is ahead of what the connector has read from this server (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxoffsetahead
       - alert: OutboxPublicationBroken
         expr: '(outbox_slot_publication_intact == 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxPublicationBroken", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -40,7 +40,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Rows of the outbox do not reach the connector (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: Outbox rows do not reach the connector (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxpublicationbroken
       - alert: OutboxSlotUnreserved
         expr: '(max by (database, slot) (outbox_slot_state{state="UNRESERVED"}) == 1 or (max by (database, slot) (outbox_slot_state{state="PUBLICATION_BROKEN"}) == 1 and on (database, slot) outbox_slot_safe_wal_bytes < 1)) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotUnreserved", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -48,7 +48,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The next checkpoint may make the slot lost (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The next checkpoint may invalidate the slot (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotunreserved
       - alert: OutboxDiskFullInADay
         expr: '(outbox_slot_disk_full_eta_seconds < 86400) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInADay", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
@@ -57,7 +57,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The WAL's disk is full within a day (database {{ $labels.database }})
+          summary: The WAL disk will be full within a day (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinaday
       - alert: OutboxDiskFullInHours
         expr: '(outbox_slot_disk_full_eta_seconds < 14400) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInHours", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
@@ -66,7 +66,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The WAL's disk is full within four hours (database {{ $labels.database }})
+          summary: The WAL disk will be full within four hours (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinhours
       - alert: OutboxDiskFullInMinutes
         expr: '(outbox_slot_disk_full_eta_seconds < 2700) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInMinutes", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
@@ -75,7 +75,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The WAL's disk is full within 45 minutes (database {{ $labels.database }})
+          summary: The WAL disk will be full within 45 minutes (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinminutes
       - alert: OutboxDiskNearlyFull
         expr: '(outbox_slot_disk_room_ratio < 0.05) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskNearlyFull", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
@@ -84,7 +84,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The WAL's disk has less than a twentieth of its room left (database {{ $labels.database }})
+          summary: The WAL disk has less than 5% free space (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdisknearlyfull
       - alert: OutboxSlotLostInHours
         expr: '(outbox_slot_lost_eta_seconds < 14400) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotLostInHours", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -93,7 +93,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The slot is lost within four hours (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The slot will be invalidated within four hours (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotlostinhours
       - alert: OutboxSlotLostSoon
         expr: '(outbox_slot_lost_eta_seconds < 3600) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotLostSoon", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -102,7 +102,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The slot is lost within an hour (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The slot will be invalidated within an hour (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotlostsoon
       - alert: OutboxRetainedMuch
         expr: '(outbox_slot_retained_ratio > 0.25 or outbox_slot_retained_bytes > 10000000000) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxRetainedMuch", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -111,7 +111,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The slot holds much WAL (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The slot's WAL retention is high (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxretainedmuch
       - alert: OutboxRetainedTooMuch
         expr: '(outbox_slot_retained_ratio > 0.5 or (outbox_slot_retained_bytes > 50000000000 and on (database) outbox_slot_disk_known == 0)) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxRetainedTooMuch", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -120,7 +120,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The slot holds too much WAL (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The slot's WAL retention is critical (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxretainedtoomuch
       - alert: OutboxWalHeldMuch
         expr: '(outbox_slot_wal_held_by_others_ratio > 0.25 or (outbox_slot_wal_held_by_others_bytes > 10000000000 and on (database) outbox_slot_disk_known == 0)) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxWalHeldMuch", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
@@ -129,7 +129,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Others than the watched slots hold much WAL (database {{ $labels.database }})
+          summary: WAL retention by other slots or the archiver is high (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxwalheldmuch
       - alert: OutboxWalHeldTooMuch
         expr: '(outbox_slot_wal_held_by_others_ratio > 0.5 or (outbox_slot_wal_held_by_others_bytes > 50000000000 and on (database) outbox_slot_disk_known == 0)) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxWalHeldTooMuch", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
@@ -138,7 +138,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Others than the watched slots hold too much WAL (database {{ $labels.database }})
+          summary: WAL retention by other slots or the archiver is critical (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxwalheldtoomuch
       - alert: OutboxSlotInactive
         expr: '(max by (database, slot) (outbox_slot_state{state="INACTIVE"}) == 1 or (max by (database, slot) (outbox_slot_state{state="PUBLICATION_BROKEN"}) == 1 and on (database, slot) outbox_slot_active == 0)) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotInactive", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -147,7 +147,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Nobody reads the slot (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The slot is inactive (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotinactive
       - alert: OutboxSlotInactiveLong
         expr: '(max by (database, slot) (outbox_slot_state{state="INACTIVE"}) == 1 or (max by (database, slot) (outbox_slot_state{state="PUBLICATION_BROKEN"}) == 1 and on (database, slot) outbox_slot_active == 0)) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotInactiveLong", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -156,7 +156,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Nobody reads the slot, for long (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The slot remains inactive (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotinactivelong
       - alert: OutboxStalledDownstream
         expr: '(max by (database, slot) (outbox_slot_state{state="STALLED_DOWNSTREAM"}) == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxStalledDownstream", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -165,7 +165,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The reader answers and confirms nothing (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The connector is connected but stalled (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxstalleddownstream
       - alert: OutboxStalledDownstreamLong
         expr: '(max by (database, slot) (outbox_slot_state{state="STALLED_DOWNSTREAM"}) == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxStalledDownstreamLong", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -174,7 +174,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The reader answers and confirms nothing, for long (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The connector remains stalled (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxstalleddownstreamlong
       - alert: OutboxHungClient
         expr: '(max by (database, slot) (outbox_slot_state{state="HUNG_CLIENT"}) == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxHungClient", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -182,7 +182,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The reader is connected and does not answer (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The replication client is connected but unresponsive (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxhungclient
       - alert: OutboxBlockedByStandby
         expr: '(max by (database, slot) (outbox_slot_state{state="BLOCKED_BY_STANDBY"}) == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxBlockedByStandby", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -191,7 +191,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: A standby holds the connector back (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The connector is waiting for a standby (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxblockedbystandby
       - alert: OutboxHeldByTransaction
         expr: '(max by (database, slot) (outbox_slot_state{state="HELD_BY_TRANSACTION"}) == 1 and on (database, slot) (outbox_slot_held_before_confirm_bytes > 1000000000 or outbox_slot_retained_ratio > 0.1)) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxHeldByTransaction", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -200,7 +200,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: An open transaction holds WAL, not the connector (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: An open transaction is retaining WAL (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxheldbytransaction
       - alert: OutboxHeartbeatOld
         expr: '(outbox_slot_heartbeat_age_seconds > 60) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxHeartbeatOld", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -225,7 +225,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Events are late (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: Delivery lag is high (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxlaghigh
       - alert: OutboxLagVeryHigh
         expr: '(outbox_slot_lag_seconds > 900) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxLagVeryHigh", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -233,7 +233,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Events are a quarter of an hour late (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: Delivery lag exceeds 15 minutes (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxlagveryhigh
       - alert: OutboxSpillStorm
         expr: '(outbox_slot_spilled_recently_bytes > 1000000000 or outbox_slot_spill_on_disk_bytes > 5000000000) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSpillStorm", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -241,7 +241,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The decoder spills much to disk (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: Logical decoding is spilling heavily to disk (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxspillstorm
       - alert: OutboxCatalogXminOld
         expr: '(outbox_slot_catalog_xmin_age_transactions > 50000000) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxCatalogXminOld", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -250,7 +250,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The slot keeps catalog rows from vacuum (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The slot is blocking catalog vacuum (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcatalogxminold
       - alert: OutboxCatalogXminVeryOld
         expr: '(outbox_slot_catalog_xmin_age_transactions > 200000000) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxCatalogXminVeryOld", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -259,7 +259,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The slot brings transaction wraparound nearer (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The slot risks transaction ID wraparound (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcatalogxminveryold
       - alert: OutboxTaskFailed
         expr: '(outbox_slot_connector_failed_tasks > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxTaskFailed", alertstate="firing"}) and on (cluster) outbox_slot_connect_up == 0)'
@@ -275,7 +275,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: A task fails again and again (cluster {{ $labels.cluster }}, connector {{ $labels.connector }})
+          summary: A task is failing repeatedly (cluster {{ $labels.cluster }}, connector {{ $labels.connector }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxtaskfailsagain
       - alert: OutboxReaderMissing
         expr: '(outbox_slot_reader_missing == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxReaderMissing", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -284,7 +284,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Connect says RUNNING, and the slot has no reader (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The task is RUNNING but its slot is inactive (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxreadermissing
       - alert: OutboxFailoverNotReady
         expr: '(outbox_slot_failover_ready == 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxFailoverNotReady", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -309,7 +309,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Many rows go to the dead-letter topic (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The dead-letter rate is high (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdeadlettersmany
       - alert: OutboxPartitionsShort
         expr: '(outbox_slot_outbox_partitions_ahead_ratio < 0.7) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxPartitionsShort", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -318,7 +318,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Partitions of the outbox are not made ahead (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: Future outbox partitions are not being created (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxpartitionsshort
       - alert: OutboxPartitionsEndSoon
         expr: '(outbox_slot_outbox_partitions_ahead_ratio < 0.3) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxPartitionsEndSoon", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
@@ -327,7 +327,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Soon no event can be written, for want of a partition (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: Inserts will soon fail because the outbox is running out of partitions (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxpartitionsendsoon
       - alert: OutboxRelayLate
         expr: '(outbox_slot_relay_oldest_event_seconds > 60 or outbox_slot_relay_backlog_known == 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxRelayLate", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
@@ -336,7 +336,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Events wait for the polling relay (database {{ $labels.database }})
+          summary: The polling relay is lagging (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrelaylate
       - alert: OutboxRelayVeryLate
         expr: '(outbox_slot_relay_oldest_event_seconds > 300) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxRelayVeryLate", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
@@ -354,7 +354,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Events may be missing and were not sent again (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: Events may be missing and a replay is pending (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxeventsowed
       - alert: OutboxUpkeepFailing
         expr: '(outbox_slot_upkeep_failing == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxUpkeepFailing", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
@@ -363,7 +363,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The upkeep of the outbox fails (database {{ $labels.database }})
+          summary: Outbox maintenance is failing (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxupkeepfailing
       - alert: OutboxArchiverFailing
         expr: '(outbox_slot_archiver_failing == 1 and on (database) outbox_slot_archive_ready_segments > 10) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxArchiverFailing", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
@@ -372,7 +372,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The archiver fails and holds WAL, not the connector (database {{ $labels.database }})
+          summary: WAL archiving is failing and retaining WAL (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxarchiverfailing
       - alert: OutboxPreflight
         expr: '(outbox_slot_preflight_findings > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxPreflight", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
@@ -381,7 +381,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Settings make a fault worse when it comes (database {{ $labels.database }})
+          summary: The configuration has risky settings (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxpreflight
       - alert: OutboxDatabaseUnreadable
         expr: 'outbox_slot_database_up == 0'
@@ -399,7 +399,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Kafka does not answer the monitor (cluster {{ $labels.cluster }})
+          summary: The monitor cannot reach Kafka (cluster {{ $labels.cluster }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxkafkaunreadable
       - alert: OutboxConnectUnreadable
         expr: 'outbox_slot_connect_up == 0'
@@ -417,5 +417,5 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The slot monitor takes no samples
+          summary: The slot monitor is not sampling
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxmonitorsilent

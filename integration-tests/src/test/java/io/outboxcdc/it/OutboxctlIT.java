@@ -115,14 +115,14 @@ class OutboxctlIT {
         up.awaitLine("MONITOR_URL=\\S+", LONG_ENOUGH);
         Outboxctl.signal(up.value("CONNECT_PID"), "KILL");
 
-        up.awaitError("has ended and is started again", LONG_ENOUGH);
+        up.awaitError("has exited. Restarting it", LONG_ENOUGH);
         up.signal("INT");
 
         assertThat(up.awaitExit(LONG_ENOUGH)).as(up.everything()).isZero();
         assertThat(up.output().lines().filter(line -> line.startsWith("CONNECT_PID=")))
                 .as("it is not waited for")
                 .hasSize(1);
-        assertThat(up.errors()).doesNotContain("did not come up", "interrupted");
+        assertThat(up.errors()).doesNotContain("failed to start", "interrupted");
         assertThat(up.stillRunning()).isEmpty();
     }
 
@@ -207,7 +207,7 @@ class OutboxctlIT {
         Outboxctl refused = Outboxctl.start("demo", "--events", "1", "--exit", "--jdbc-url", database.jdbcUrl());
 
         assertThat(refused.awaitExit(LONG_ENOUGH)).isNotZero();
-        assertThat(refused.errorLines()).singleElement().asString().contains("was there before", "--take-slot");
+        assertThat(refused.errorLines()).singleElement().asString().contains("already exists", "--take-slot");
         assertThat(database.count(WAITING)).isEqualTo(waiting);
     }
 

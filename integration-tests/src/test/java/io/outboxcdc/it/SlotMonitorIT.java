@@ -230,7 +230,7 @@ class SlotMonitorIT {
             isSeenAtOnce(
                     () -> metric(watched.monitor(), "reply_age_seconds.*") > 10, "HUNG_CLIENT", "has not answered for");
             awaitTold("firing OutboxHungClient");
-            awaitState("INACTIVE", "cannot be asked");
+            awaitState("INACTIVE", "cannot be queried");
             assertThat(watched.status("health/ready")).isEqualTo(503);
         } finally {
             watched.pipeline().stack().connectProcess().thaw();
@@ -263,7 +263,7 @@ class SlotMonitorIT {
             assertThat(watched.get(watched.monitor().url() + "api/detail")
                             .at("/slots/0/next")
                             .asText())
-                    .startsWith("Look at Kafka's brokers first");
+                    .startsWith("Check the Kafka brokers first");
         } finally {
             broker.thaw();
         }
@@ -414,7 +414,7 @@ class SlotMonitorIT {
                     () -> watched.one("SELECT count(*) FROM pg_replication_slots WHERE active")
                             .equals("1"),
                     "OFFSET_GAP",
-                    "another one was made in its place");
+                    "dropped and recreated");
         } finally {
             watched.beginAnew();
         }
@@ -463,7 +463,7 @@ class SlotMonitorIT {
                             .equals("t"),
                     "HELD_BY_TRANSACTION",
                     "nightly-report");
-            assertThat(slot(monitor).path("cause").asText()).contains("the reader is up to date");
+            assertThat(slot(monitor).path("cause").asText()).contains("the connector is up to date");
             assertThat(firing(monitor)).doesNotContain("OutboxStalledDownstream", "OutboxLagHigh");
             writer.rollback();
         }

@@ -83,11 +83,11 @@ class SlotMonitorPageIT {
             Page page = open(context);
 
             assertThat(page.locator("article .state")).hasText("OK");
-            assertThat(page.locator("article .cause")).containsText("the reader is up to date");
-            assertThat(page.locator("article dl")).containsText("WAL held");
+            assertThat(page.locator("article .cause")).containsText("the connector is up to date");
+            assertThat(page.locator("article dl")).containsText("WAL retained");
             assertThat(page.locator("article canvas")).isVisible();
             assertThat(page.locator("#connectors")).containsText("main/outbox");
-            assertThat(page.locator("#freshness")).hasText("Up to date");
+            assertThat(page.locator("#freshness")).containsText("Sampling");
             page.screenshot(new Page.ScreenshotOptions()
                     .setPath(Path.of("target", "slot-monitor.png"))
                     .setFullPage(true));
@@ -102,7 +102,7 @@ class SlotMonitorPageIT {
         try (BrowserContext context = browser.newContext()) {
             Page page = open(context);
 
-            assertThat(figure(page, "Dead letters a minute")).hasText(Pattern.compile("0\\.[1-9]"));
+            assertThat(figure(page, "Dead letters per minute")).hasText(Pattern.compile("0\\.[1-9]"));
             assertThat(figure(page, "Outbox")).hasText(Pattern.compile("[1-9][0-9.]* kB, about " + rows + " rows?"));
             assertThat(page.locator("#connectors h3")).hasText("main/outbox");
             assertThat(page.locator("#connectors .title .state")).hasText("RUNNING");
@@ -174,7 +174,7 @@ class SlotMonitorPageIT {
 
         alert.locator("p").evaluate("words => getSelection().selectAllChildren(words)");
         awaitRefresh(page);
-        assertThat((String) page.evaluate("getSelection().toString()")).contains("Nobody reads the slot");
+        assertThat((String) page.evaluate("getSelection().toString()")).contains("The slot is inactive");
         page.evaluate("getSelection().removeAllRanges()");
     }
 

@@ -62,14 +62,14 @@ final class ClusterDetails {
                 .ifPresent(sentences::add);
         if (over && sentences.isEmpty()) {
             sentences.add(
-                    connector.map(found -> "Now it is " + found.state() + ".").orElse("Now it answers."));
+                    connector.map(found -> "Now it is " + found.state() + ".").orElse("It is reachable again."));
         }
         if (!over && rule == AlertRule.KAFKA_UNREADABLE) {
             sentences.add(
                     cluster.connectHearsFromKafka()
-                            ? "Kafka Connect reaches it, so events can flow. Look at connect." + cluster.name()
-                                    + ".kafka.* in the monitor's configuration, and at the way from here to the brokers."
-                            : "Look at its brokers; no event is delivered without them.");
+                            ? "Kafka Connect can reach it, so events can flow. Check connect." + cluster.name()
+                                    + ".kafka.* in the monitor's configuration, and the network path to the brokers."
+                            : "Check the brokers; no event is delivered without them.");
         }
         return String.join(" ", sentences);
     }

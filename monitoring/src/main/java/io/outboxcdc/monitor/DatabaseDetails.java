@@ -77,12 +77,12 @@ final class DatabaseDetails {
                     .ifPresent(relay -> sentences.add(relay.value()
                             .map(facts -> facts.describe() + " " + facts.next())
                             .orElse(Words.sentence(
-                                    "How many cannot be read: " + relay.reason().orElse("")))));
+                                    "The backlog cannot be read: " + relay.reason().orElse("")))));
         }
         if (rule == AlertRule.UPKEEP_FAILING) {
             Optional.ofNullable(upkeep.get(database.name()))
                     .flatMap(UpkeepCounts::failure)
-                    .ifPresent(why -> sentences.add(Words.sentence("The last round of upkeep failed: " + why)));
+                    .ifPresent(why -> sentences.add(Words.sentence("The last maintenance run failed: " + why)));
         }
         if (rule == AlertRule.PREFLIGHT) {
             sentences.addAll(database.preflight());
@@ -93,14 +93,14 @@ final class DatabaseDetails {
     static Optional<String> full(DatabaseStatus database) {
         return database.diskFullSeconds().isEmpty()
                 ? Optional.empty()
-                : Optional.of("If it goes on like this, the disk of the WAL is full in "
+                : Optional.of("At the current rate, the WAL disk will be full in "
                         + Words.duration(database.diskFullSeconds().getAsDouble()) + ".");
     }
 
     private static String room(ServerFacts facts) {
         return "Of " + Words.bytes(facts.wal().diskTotal().orElse(0)) + " "
                 + Words.bytes(facts.wal().diskFree().orElse(0)) + " are free, and "
-                + Words.bytes(facts.heldBytes()) + " are WAL that somebody needs.";
+                + Words.bytes(facts.heldBytes()) + " are retained WAL.";
     }
 
     private List<String> held(DatabaseStatus database, ServerFacts facts, List<Holder> among) {

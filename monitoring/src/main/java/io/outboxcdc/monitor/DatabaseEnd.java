@@ -20,9 +20,9 @@ final class DatabaseEnd {
 
     static String of(AlertRule rule, DatabaseStatus database, Duration writerAge) {
         return switch (rule) {
-            case DATABASE_UNREADABLE -> "Now it answers.";
-            case UPKEEP_FAILING -> "No round of upkeep has failed since.";
-            case PREFLIGHT -> "Now no setting does.";
+            case DATABASE_UNREADABLE -> "It is reachable again.";
+            case UPKEEP_FAILING -> "No maintenance run has failed since.";
+            case PREFLIGHT -> "No findings remain.";
             case RELAY_LATE, RELAY_VERY_LATE ->
                 database.lastKnown()
                         .flatMap(ServerFacts::relay)
@@ -56,7 +56,7 @@ final class DatabaseEnd {
         sentences.add(WalHolder.of(facts, writerAge).stream()
                 .findFirst()
                 .map(holder -> "Most WAL is held by " + holder.who() + ".")
-                .orElse("Nobody holds WAL any more."));
+                .orElse("No WAL is retained any more."));
         return String.join("\n", sentences);
     }
 }

@@ -59,8 +59,8 @@ final class SlotDetails {
     private static String missed(AlertRule rule) {
         return switch (rule) {
             case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, OFFSET_AHEAD, PUBLICATION_BROKEN ->
-                "Events may be missing, also some from before this alert began: run outboxctl verify without a time, and send again what it"
-                        + " counts as lost. Where events were repeated, give it --at-least-once.\n";
+                "Events may be missing, including some from before this alert. Run outboxctl verify without --since"
++ " and replay the lost events. Add --at-least-once if events were already replayed.\n";
             default -> "";
         };
     }
@@ -77,8 +77,8 @@ final class SlotDetails {
         }
         if (rule.metrics().contains(Metric.OWES_EVENTS)) {
             sentences.add(
-                    "The slot may have passed events over, and upkeep removes nothing until that is settled. Run outboxctl verify,"
-                            + " and send again what it counts as lost, by outboxctl slot recreate "
+                    "The slot may have skipped events, and retention is suspended. Run outboxctl verify, and replay lost"
++ " events with outboxctl slot recreate "
                             + slot.expected().slot() + " --send-again-since TIME."
                             + " If none is missing: UPDATE outbox_slot SET owes_events = false WHERE slot_name = '"
                             + slot.expected().slot() + "'.");
@@ -147,6 +147,6 @@ final class SlotDetails {
     }
 
     private static String forecast(Forecast.Event event) {
-        return "If it goes on like this, " + event.what() + " in " + Words.duration(event.seconds()) + ".";
+        return "At the current rate, " + event.what() + " in " + Words.duration(event.seconds()) + ".";
     }
 }

@@ -92,7 +92,7 @@ final class StateFile {
         Path folder = file.toAbsolutePath().getParent();
         if (folder != null && !Files.isDirectory(folder)) {
             throw new IOException("state.file is '" + file + "', and there is no folder " + folder
-                    + "; make it, or name a file in another one");
+                    + "; create it, or choose another path");
         }
     }
 
@@ -108,7 +108,7 @@ final class StateFile {
                     ? Optional.of(JSON.treeToValue(content, State.class))
                     : Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("The state file {} cannot be read, and the monitor begins anew: {}", file, e.getMessage());
+            LOG.warn("The state file {} cannot be read; starting with empty state: {}", file, e.getMessage());
             return Optional.empty();
         }
     }

@@ -60,7 +60,7 @@ class AlertDetailsTest {
                 false);
 
         assertThat(text)
-                .startsWith("If it goes on like this, the disk of the WAL is full in 5 h.")
+                .startsWith("At the current rate, the WAL disk will be full in 5 h.")
                 .contains("WAL is held by the transaction of pid 4711 (billing)")
                 .contains("End that transaction")
                 .doesNotContain("Get the connector running");
@@ -80,7 +80,7 @@ class AlertDetailsTest {
     @Test
     void anEndSaysHowItStandsAndAdvisesNothing() {
         assertThat(said(healthy(), AlertRule.SLOT_INACTIVE, SLOT, true))
-                .isEqualTo("Now: OK, the reader is up to date. It holds 0 bytes of WAL.");
+                .isEqualTo("Now: OK, the connector is up to date. It holds 0 bytes of WAL.");
     }
 
     @Test
@@ -89,7 +89,7 @@ class AlertDetailsTest {
 
         assertThat(said(healthy().disk(60 * GB, GB), AlertRule.DISK_FULL_IN_MINUTES, shop, true))
                 .startsWith("Now 60.0 GB of the WAL's disk are free")
-                .endsWith("Nobody holds WAL any more.");
+                .endsWith("No WAL is retained any more.");
         assertThat(said(healthy().disk(60 * GB, GB).retained(GB), AlertRule.DISK_FULL_IN_MINUTES, shop, true))
                 .endsWith("Most WAL is held by logical slot outbox (1.0 GB).");
     }
@@ -98,7 +98,7 @@ class AlertDetailsTest {
     void onlyADatabaseThatWasSilentAnswersAgain() {
         Map<String, String> shop = Map.of("database", "shop");
 
-        assertThat(said(healthy(), AlertRule.DATABASE_UNREADABLE, shop, true)).isEqualTo("Now it answers.");
+        assertThat(said(healthy(), AlertRule.DATABASE_UNREADABLE, shop, true)).isEqualTo("It is reachable again.");
         assertThat(said(healthy(), AlertRule.ARCHIVER_FAILING, shop, true))
                 .isEqualTo("Now: 0 WAL files to archive, and the archiver works.");
     }
@@ -130,7 +130,7 @@ class AlertDetailsTest {
                 .isEqualTo("PSQLException: Connection refused.");
         assertThat(said(failed, AlertRule.KAFKA_UNREADABLE, Map.of("cluster", "main"), false))
                 .startsWith("Kafka does not answer")
-                .contains("Kafka Connect reaches it", "connect.main.kafka.*")
+                .contains("Kafka Connect can reach it", "connect.main.kafka.*")
                 .doesNotContain("no event is delivered");
         assertThat(said(failed.offsetUnreadable(), AlertRule.TASK_FAILED, connector, false))
                 .startsWith("Kafka does not answer");

@@ -57,7 +57,7 @@ public record Answer(int status, String contentType, String body) {
         try {
             writer.write(bytes, snapshots);
         } catch (IOException e) {
-            throw new IllegalStateException("Memory took no bytes.", e);
+            throw new IllegalStateException("Failed to encode the metrics.", e);
         }
         return ok(writer.getContentType(), bytes.toString(StandardCharsets.UTF_8));
     }

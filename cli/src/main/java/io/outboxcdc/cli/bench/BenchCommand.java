@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** The measurements, one subcommand each. */
 @Command(
         name = "bench",
-        description = "Measures parts of the pipeline beside what others use.",
+        description = "Benchmarks the pipeline against stock Debezium.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = BenchRouterCommand.class)
 public final class BenchCommand {}

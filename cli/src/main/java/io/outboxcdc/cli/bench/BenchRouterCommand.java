@@ -30,9 +30,9 @@ import java.util.stream.Stream;
 @Command(
         name = "router",
         description = {
-            "Measures our router beside Debezium's outbox event router, in one run and on the same records: median"
-                    + " nanoseconds and bytes per record, and our share of the stock router's.",
-            "Takes about four minutes. The ratios hold for this machine while it does nothing else."
+            "Benchmarks this router against Debezium's outbox event router on the same records. Reports median"
++ " nanoseconds and bytes per record, and their ratios.",
+            "Takes about four minutes. Run it on an idle machine."
         })
 final class BenchRouterCommand implements Callable<Integer> {
 
@@ -44,7 +44,7 @@ final class BenchRouterCommand implements Callable<Integer> {
 
     @Option(
             names = "--quick",
-            description = "Measure for half a minute only: enough to see that it runs, too short to rely on.")
+            description = "Run for half a minute, as a smoke test. The results are not reliable.")
     private boolean quick;
 
     @Option(
@@ -62,7 +62,7 @@ final class BenchRouterCommand implements Callable<Integer> {
         if (file != null && (Files.isDirectory(file) || folder == null || !Files.isDirectory(folder))) {
             throw new ParameterException(
                     command.commandLine(),
-                    "--json " + json + " is no file in an existing folder; name one, so that the result can be kept.");
+                    "--json " + json + " must be a file in an existing directory.");
         }
         PrintWriter out = command.commandLine().getOut();
         PrintWriter err = command.commandLine().getErr();
@@ -103,7 +103,7 @@ final class BenchRouterCommand implements Callable<Integer> {
             return Stream.of(RouterCase.values())
                     .filter(work -> work.label.equals(label))
                     .findFirst()
-                    .orElseThrow(() -> new TypeConversionException("'" + label + "' is none of "
+                    .orElseThrow(() -> new TypeConversionException("'" + label + "' is not one of "
                             + Stream.of(RouterCase.values())
                                     .map(work -> work.label)
                                     .collect(Collectors.joining(", "))));

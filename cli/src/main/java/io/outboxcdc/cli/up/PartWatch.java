@@ -37,7 +37,7 @@ final class PartWatch {
         if (part.isAlive() || Thread.currentThread().isInterrupted()) {
             return;
         }
-        err.println(part.name() + ", process " + part.pid() + ", has ended and is started again.");
+        err.println(part.name() + ", process " + part.pid() + ", has exited. Restarting it.");
         err.flush();
         try {
             part.start();
@@ -47,7 +47,7 @@ final class PartWatch {
             }
             // It may still wait for what it needs; the next one has a process that is printed.
             part.kill();
-            err.println(part.name() + " did not come up, since a part that it needs has ended too.");
+            err.println(part.name() + " failed to start because a component it depends on has also exited.");
             err.flush();
             return;
         }

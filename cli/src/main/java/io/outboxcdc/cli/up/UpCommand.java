@@ -60,7 +60,7 @@ public final class UpCommand implements Callable<Integer> {
             out.flush();
             Optional<SlotMonitor> monitor = LocalMonitor.start(stack, arguments.monitorPort(), out, err);
             try {
-                err.println("The pipeline runs; logs are in " + stack.workFolder() + ". Ctrl-C ends it.");
+                err.println("The pipeline runs; logs are in " + stack.workFolder() + ". Press Ctrl-C to stop it.");
                 err.flush();
                 PartWatch watch = new PartWatch(parts, out, err);
                 while (!interruption.await(LOOK)) {

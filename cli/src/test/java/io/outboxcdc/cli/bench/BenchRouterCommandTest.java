@@ -67,14 +67,14 @@ class BenchRouterCommandTest {
     @Test
     void anUnknownCaseAndAFileInNoFolderAreRefusedBeforeAnythingIsMeasured() {
         assertThat(execute("bench", "router", "--case", "defaults")).isEqualTo(2);
-        assertThat(err.toString()).contains("'defaults' is none of default-options, headers-column");
+        assertThat(err.toString()).contains("'defaults' is not one of default-options, headers-column");
         assertThat(execute(
                         "bench",
                         "router",
                         "--json",
                         folder.resolve("none/router.json").toString()))
                 .isEqualTo(2);
-        assertThat(err.toString()).contains("no file in an existing folder").doesNotContain("round 1");
+        assertThat(err.toString()).contains("a file in an existing directory").doesNotContain("round 1");
     }
 
     private int execute(String... arguments) {

@@ -30,7 +30,7 @@ class PartWatchTest {
         watch.look();
 
         assertThat(connect.alive).isTrue();
-        assertThat(printed.toString()).contains("Kafka Connect, process 1, has ended", "CONNECT_PID=2");
+        assertThat(printed.toString()).contains("Kafka Connect, process 1, has exited", "CONNECT_PID=2");
     }
 
     @Test

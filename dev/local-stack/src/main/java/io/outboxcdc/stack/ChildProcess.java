@@ -52,7 +52,7 @@ final class ChildProcess implements StackProcess {
         }
         if (!Descendants.killWith(current(), KILL_BOUND)) {
             throw new StackException(
-                    "%s has children left %d s after SIGKILL.".formatted(part.name(), KILL_BOUND.toSeconds()));
+                    "%s still has child processes %d s after SIGKILL.".formatted(part.name(), KILL_BOUND.toSeconds()));
         }
         forgetFrozenChildren();
     }
@@ -116,7 +116,7 @@ final class ChildProcess implements StackProcess {
 
     private Process launch() {
         if (isAlive()) {
-            throw new StackException(part.name() + " is running already, as process " + pid() + ".");
+            throw new StackException(part.name() + " is already running as process " + pid() + ".");
         }
         ProcessBuilder builder = new ProcessBuilder(part.command().get())
                 .directory(part.folder().toFile())
@@ -131,7 +131,7 @@ final class ChildProcess implements StackProcess {
     private StackException failure(String found) {
         LogEnd end = LogEnd.of(part.log());
         return new StackException(
-                "%s did not come up: %s. The end of its log:%n%s".formatted(part.name(), found, end.text()),
+                "%s failed to start: %s. The end of its log:%n%s".formatted(part.name(), found, end.text()),
                 null,
                 end.showsTakenPort());
     }

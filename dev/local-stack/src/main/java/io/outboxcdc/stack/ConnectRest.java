@@ -129,11 +129,11 @@ public final class ConnectRest {
         Optional<ConnectorStatus> last = Failsafe.with(untilDecided).get(() -> status(name));
         last.ifPresent(ConnectorStatus::throwIfFailed);
         return last.filter(ConnectorStatus::isRunning)
-                .orElseThrow(() -> new StackException("Connector %s does not run after %d s: %s."
+                .orElseThrow(() -> new StackException("Connector %s is not running after %d s: %s."
                         .formatted(
                                 name,
                                 atMost.toSeconds(),
-                                last.map(ConnectorStatus::states).orElse("the worker knows no status of it"))));
+                                last.map(ConnectorStatus::states).orElse("the worker reports no status"))));
     }
 
     /** Deletes a connector; its offsets stay. Answers whether there was one. */

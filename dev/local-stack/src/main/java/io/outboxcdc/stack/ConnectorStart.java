@@ -26,8 +26,7 @@ public final class ConnectorStart {
      */
     public void by(Runnable cause, Duration atMost) {
         if (!isSeenBy(cause, atMost)) {
-            throw new StackException(("Connector %s says RUNNING, and has delivered nothing for %d s."
-                            + " The worker's log says what it waits for.")
+            throw new StackException(("Connector %s is RUNNING but has delivered nothing for %d s. Check the worker's log.")
                     .formatted(name, atMost.toSeconds()));
         }
     }

@@ -45,7 +45,7 @@ public interface DeliverySign {
                     return row.next() ? Optional.ofNullable(row.getString(1)) : Optional.empty();
                 }
             } catch (SQLException e) {
-                throw new StackException("PostgreSQL cannot be asked at %s: %s".formatted(database, e.getMessage()), e);
+                throw new StackException("Cannot query PostgreSQL at %s: %s".formatted(database, e.getMessage()), e);
             }
         };
     }

@@ -32,19 +32,18 @@ final class GivenPostgres {
             ofRelay = new CatalogReader(connection).isOfRelay(TableId.parse("outbox"));
         } catch (SQLException e) {
             String hint = address.password().isEmpty()
-                    ? " No password was given: it may stand in the URL or in PGPASSWORD."
+                    ? " No password was given: set it in the URL or in PGPASSWORD."
                     : "";
             if (e.getCause() instanceof UnknownHostException) {
-                hint = " No host " + address.host() + " is known here.";
+                hint = " The host " + address.host() + " cannot be resolved.";
             }
             throw new StackException(
                     "PostgreSQL cannot be reached at %s: %s%s".formatted(address, firstLine(e), hint), e);
         }
         if (ofRelay) {
-            throw new StackException(("The polling relay publishes public.outbox in %s, and removes its rows by itself."
-                            + " No connector may read it too. To see the relay at work, give its Kafka to the demo by"
-                            + " --bootstrap-servers; to let the connector publish, see"
-                            + " docs/how-to/hand-over-between-polling-and-cdc.md.")
+            throw new StackException(("The polling relay publishes public.outbox in %s, so a connector must not also read it. Pass"
++ " --bootstrap-servers to run the demo against the relay's Kafka, or see"
++ " docs/how-to/hand-over-between-polling-and-cdc.md to switch to the connector.")
                     .formatted(address));
         }
         if (!walLevel.equals("logical")) {
@@ -67,15 +66,14 @@ final class GivenPostgres {
             try (ResultSet found = query.executeQuery()) {
                 if (found.next()) {
                     throw new StackException(
-                            ("The slot '%s' was there before in %s. The events that wait in it would go"
-                                            + " to this command's own Kafka, which goes when the command ends, and your connector"
-                                            + " would never see them. Use a database without a pipeline, or say --take-slot if"
-                                            + " nobody else needs them.")
+                            ("The slot '%s' already exists in %s. Its pending events would go to this command's temporary Kafka,"
++ " and your connector would never see them. Use a database without a pipeline, or pass --take-slot if"
++ " you do not need them.")
                                     .formatted(slot, address));
                 }
             }
         } catch (SQLException e) {
-            throw new StackException("PostgreSQL cannot be asked at %s: %s".formatted(address, firstLine(e)), e);
+            throw new StackException("Cannot query PostgreSQL at %s: %s".formatted(address, firstLine(e)), e);
         }
     }
 

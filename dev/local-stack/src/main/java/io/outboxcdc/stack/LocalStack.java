@@ -113,7 +113,7 @@ public final class LocalStack implements AutoCloseable {
         } catch (RuntimeException e) {
             boolean stoppedMeanwhile = stack.isDown();
             stack.close();
-            throw stoppedMeanwhile ? new StackException("The stack was stopped while it started.", e) : e;
+            throw stoppedMeanwhile ? new StackException("The stack was stopped during startup.", e) : e;
         }
     }
 

@@ -145,7 +145,7 @@ public final class OutboxPipeline implements AutoCloseable {
             }
         } catch (OutboxSqlException e) {
             String hint = e.sqlState().filter(INSUFFICIENT_PRIVILEGE::equals).isPresent()
-                    ? ". sql/README.md says, under \"Without a superuser\", which rights are needed."
+                    ? ". For the required privileges, see \"Without a superuser\" in sql/README.md."
                     : "";
             throw new StackException("The database " + place + " cannot be prepared: " + e.getMessage() + hint, e);
         } catch (SQLException e) {
@@ -157,8 +157,8 @@ public final class OutboxPipeline implements AutoCloseable {
         Set<Code> codes = EnumSet.noneOf(Code.class);
         findings.forEach(finding -> codes.add(finding.code()));
         if (codes.containsAll(NOTHING_APPLIED)) {
-            return "The database " + place + " has no table public.outbox, no publication and no slot 'outbox'."
-                    + " Apply the scripts as sql/README.md says, or let it be done by --apply-sql.";
+            return "The database " + place + " has no table public.outbox, no publication and no slot 'outbox'. Apply the scripts as described in"
++ " sql/README.md, or pass --apply-sql.";
         }
         return "The database " + place + " is not ready for the connector:\n"
                 + findings.stream().map(finding -> "  " + finding).collect(Collectors.joining("\n"));

@@ -39,7 +39,7 @@ record Ports(int postgres, List<Integer> kafka, List<Integer> kafkaControllers, 
         check("Kafka Connect", options.connectPort(), problems);
         if (!problems.isEmpty()) {
             throw new StackException(
-                    String.join("; ", problems) + ". Stop what listens there, or ask for another port or for none.");
+                    String.join("; ", problems) + ". Stop the process that uses it, choose another port, or omit the option.");
         }
         Set<Integer> used = new HashSet<>();
         postgres.ifPresent(used::add);

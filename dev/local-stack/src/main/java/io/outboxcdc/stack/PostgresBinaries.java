@@ -98,8 +98,8 @@ record PostgresBinaries(Path folder) {
         String name = "/postgres-%s-%s.txz".formatted(system, processor);
         InputStream archive = PostgresBinaries.class.getResourceAsStream(name);
         if (archive == null) {
-            throw new StackException(("No PostgreSQL programs for this machine on the class path: %s not found. "
-                            + "Build on this kind of machine, or give a PostgreSQL that runs.")
+            throw new StackException(("No PostgreSQL binaries for this platform on the class path: %s not found. Build on this platform, or"
++ " use an existing database with --jdbc-url.")
                     .formatted(name));
         }
         return archive;

@@ -59,7 +59,7 @@ final class PostgresServer {
             runInitdb(found, data, passwordFile);
             Files.writeString(data.resolve("postgresql.conf"), settings(), StandardOpenOption.APPEND);
         } catch (IOException e) {
-            throw new StackException("The data folder of PostgreSQL cannot be made: " + e.getMessage(), e);
+            throw new StackException("Cannot create the PostgreSQL data directory: " + e.getMessage(), e);
         } finally {
             FileUtils.deleteQuietly(passwordFile.toFile());
         }

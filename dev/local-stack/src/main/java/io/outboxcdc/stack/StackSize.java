@@ -15,7 +15,7 @@ public record StackSize(int brokers, int workers) {
     public StackSize {
         if (brokers < 1 || workers < 0) {
             throw new StackException(
-                    "A stack needs at least one broker and zero or more workers; %d and %d were asked for."
+                    "A stack needs at least one broker and zero or more workers; got %d and %d."
                             .formatted(brokers, workers));
         }
     }

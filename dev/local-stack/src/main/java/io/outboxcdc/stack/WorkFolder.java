@@ -31,7 +31,7 @@ record WorkFolder(Path path, boolean temporary) {
             return new WorkFolder(folder, false);
         } catch (IOException e) {
             throw new StackException(
-                    "The work folder cannot be made: %s. Name another one.".formatted(e.getMessage()), e);
+                    "Cannot create the work folder: %s. Choose another one.".formatted(e.getMessage()), e);
         }
     }
 
@@ -52,7 +52,7 @@ record WorkFolder(Path path, boolean temporary) {
                 .filter(Files::exists)
                 .toList();
         if (!old.isEmpty()) {
-            throw new StackException("The work folder holds an earlier stack: %s. Delete that or name another folder."
+            throw new StackException("The work folder holds an earlier stack: %s. Delete it or choose another folder."
                     .formatted(old.stream().map(Path::toString).collect(Collectors.joining(", "))));
         }
     }

@@ -135,7 +135,7 @@ class ConnectRestTest {
 
         assertThatThrownBy(() -> rest.awaitRunning("orders", Duration.ofSeconds(1)))
                 .isInstanceOf(StackException.class)
-                .hasMessage("Connector orders does not run after 1 s: connector RUNNING, task 0 UNASSIGNED.");
+                .hasMessage("Connector orders is not running after 1 s: connector RUNNING, task 0 UNASSIGNED.");
     }
 
     @Test

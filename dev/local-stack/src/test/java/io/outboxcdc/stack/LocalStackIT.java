@@ -143,7 +143,7 @@ class LocalStackIT {
         postgres.start();
 
         assertThat(probe.query("SELECT 1")).isEqualTo("1");
-        assertThatThrownBy(postgres::start).isInstanceOf(StackException.class).hasMessageContaining("running already");
+        assertThatThrownBy(postgres::start).isInstanceOf(StackException.class).hasMessageContaining("already running");
     }
 
     @Test

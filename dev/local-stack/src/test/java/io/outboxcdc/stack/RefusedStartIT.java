@@ -49,7 +49,7 @@ class RefusedStartIT {
                     .isInstanceOf(StackException.class)
                     .hasMessageContaining("Port %d for PostgreSQL is taken", one.getLocalPort())
                     .hasMessageContaining("Port %d for Kafka Connect is taken", other.getLocalPort())
-                    .hasMessageContaining("ask for another port")
+                    .hasMessageContaining("choose another port")
                     .hasMessageNotContaining("\n");
             assertThat(started).isEmpty();
         }
@@ -75,7 +75,7 @@ class RefusedStartIT {
 
         assertThat(thrown)
                 .isInstanceOf(StackException.class)
-                .hasMessageStartingWith("Kafka Connect did not come up: it ended with exit code ")
+                .hasMessageStartingWith("Kafka Connect failed to start: it ended with exit code ")
                 .hasMessageContaining("no.such.Converter");
     }
 

@@ -98,7 +98,7 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
                 "alert.OutboxUpkeepFailing.for=1s",
                 "alert.resolve.after=1s")) {
             await().atMost(SOON).until(() -> detail(monitor).contains("OutboxUpkeepFailing"));
-            assertThat(detail(monitor)).contains("The last round of upkeep failed: ERROR: permission denied");
+            assertThat(detail(monitor)).contains("The last maintenance run failed: ERROR: permission denied");
             assertThat(metric(monitor, "upkeep_rounds_total\\{database=\"test\",outcome=\"failed\"}"))
                     .isPositive();
 

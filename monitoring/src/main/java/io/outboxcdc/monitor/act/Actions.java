@@ -151,7 +151,7 @@ public final class Actions {
                         connector,
                         stored.get());
             } else if (!mendable(facts)) {
-                LOG.warn("{} is not restarted, since a restart cannot mend this: {}", connector, cause(facts));
+                LOG.warn("{} is not restarted, since a restart cannot fix this: {}", connector, cause(facts));
             } else if (stuck) {
                 boolean done = perform(
                         "restart",
@@ -276,14 +276,14 @@ public final class Actions {
     private void keep(SlotStatus status, Debt debt) {
         ExpectedSlot slot = status.expected();
         String what = "note in database " + slot.database() + " that slot " + slot.slot()
-                + " owes events, so that upkeep keeps them";
+                + " has a replay pending, so that retention keeps its events";
         try {
             if (sources.keepEvents(slot, debt)) {
                 done("keep", what);
             }
             debts.written(status.observation());
         } catch (SQLException e) {
-            failed("keep", what + " (it needs sql/25_upkeep.sql, and the rights of outbox_monitor)", e);
+            failed("keep", what + " (requires sql/25_upkeep.sql and the privileges of outbox_monitor)", e);
         }
     }
 

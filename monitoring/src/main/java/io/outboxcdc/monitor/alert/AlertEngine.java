@@ -158,10 +158,10 @@ public final class AlertEngine {
     /** Old advice beside what is well again would send people the wrong way. */
     private static String detail(Track track, Details details) {
         return track.gone()
-                .map(since -> "It seems to be over since " + since.truncatedTo(ChronoUnit.SECONDS) + ".\n"
+                .map(since -> "The condition has been clear since " + since.truncatedTo(ChronoUnit.SECONDS) + ".\n"
                         + details.of(track.rule(), track.labels(), true))
                 .orElseGet(() ->
-                        (track.reason().changed() ? "The reason is another one than before.\n" : "") + track.detail());
+                        (track.reason().changed() ? "The cause has changed.\n" : "") + track.detail());
     }
 
     /** Nobody knows that it is well again, and what was found last stands. */

@@ -26,87 +26,87 @@ import static io.outboxcdc.monitor.alert.Severity.WARNING;
 @SuppressWarnings("ImmutableEnumChecker") // conditions are records of enums and numbers
 public enum AlertRule {
     SLOT_MISSING(PAGE, state(SlotState.MISSING), Hold.NONE, "The slot does not exist"),
-    SLOT_LOST(PAGE, state(SlotState.LOST), Hold.NONE, "The slot can never be read again"),
-    OFFSET_GAP(PAGE, above(Metric.OFFSET_GAP_BYTES, 0), Hold.NONE, "Rows between offset and slot are never delivered"),
+    SLOT_LOST(PAGE, state(SlotState.LOST), Hold.NONE, "The slot has been invalidated"),
+    OFFSET_GAP(PAGE, above(Metric.OFFSET_GAP_BYTES, 0), Hold.NONE, "Events between the stored offset and the slot were skipped"),
     OFFSET_AHEAD(
             PAGE,
             above(Metric.OFFSET_AHEAD_BYTES, 0)
                     .or(above(Metric.SKIPPED_BYTES, 0))
                     .or(is(Metric.SERVER_CHANGED, 1)),
             Hold.NONE,
-            "The connector's offset lies beyond what it has read here"),
+            "The stored offset is ahead of what the connector has read from this server"),
     PUBLICATION_BROKEN(
-            PAGE, is(Metric.PUBLICATION_INTACT, 0), Hold.NONE, "Rows of the outbox do not reach the connector"),
+            PAGE, is(Metric.PUBLICATION_INTACT, 0), Hold.NONE, "Outbox rows do not reach the connector"),
     SLOT_UNRESERVED(
             PAGE,
             state(SlotState.UNRESERVED).or(state(SlotState.PUBLICATION_BROKEN).and(below(Metric.SAFE_WAL_BYTES, 1))),
             Hold.NONE,
-            "The next checkpoint may make the slot lost"),
+            "The next checkpoint may invalidate the slot"),
 
     DISK_FULL_IN_A_DAY(
             WARNING,
             below(Metric.DISK_FULL_ETA_SECONDS, Ladder.LOOK.seconds()),
             Hold.MINUTES_5,
-            "The WAL's disk is full within a day"),
+            "The WAL disk will be full within a day"),
     DISK_FULL_IN_HOURS(
             PAGE,
             below(Metric.DISK_FULL_ETA_SECONDS, Ladder.ACT.seconds()),
             Hold.MINUTE,
-            "The WAL's disk is full within four hours"),
+            "The WAL disk will be full within four hours"),
     DISK_FULL_IN_MINUTES(
             PAGE,
             below(Metric.DISK_FULL_ETA_SECONDS, Ladder.EMERGENCY.seconds()),
             Hold.TWO_SAMPLES,
-            "The WAL's disk is full within 45 minutes"),
+            "The WAL disk will be full within 45 minutes"),
     DISK_NEARLY_FULL(
             PAGE,
             below(Metric.DISK_ROOM_RATIO, 0.05),
             Hold.MINUTE,
-            "The WAL's disk has less than a twentieth of its room left"),
+            "The WAL disk has less than 5% free space"),
     SLOT_LOST_IN_HOURS(
-            WARNING, below(Metric.LOST_ETA_SECONDS, 14_400), Hold.MINUTE, "The slot is lost within four hours"),
-    SLOT_LOST_SOON(PAGE, below(Metric.LOST_ETA_SECONDS, 3_600), Hold.TWO_SAMPLES, "The slot is lost within an hour"),
+            WARNING, below(Metric.LOST_ETA_SECONDS, 14_400), Hold.MINUTE, "The slot will be invalidated within four hours"),
+    SLOT_LOST_SOON(PAGE, below(Metric.LOST_ETA_SECONDS, 3_600), Hold.TWO_SAMPLES, "The slot will be invalidated within an hour"),
     RETAINED_MUCH(
             WARNING,
             above(Metric.RETAINED_RATIO, 0.25).or(above(Metric.RETAINED_BYTES, 10e9)),
             Hold.MINUTE,
-            "The slot holds much WAL"),
+            "The slot's WAL retention is high"),
     RETAINED_TOO_MUCH(
             PAGE,
             above(Metric.RETAINED_RATIO, 0.5)
                     .or(above(Metric.RETAINED_BYTES, 50e9).and(is(Metric.DISK_KNOWN, 0))),
             Hold.MINUTE,
-            "The slot holds too much WAL"),
+            "The slot's WAL retention is critical"),
     WAL_HELD_MUCH(
             WARNING,
             above(Metric.WAL_HELD_BY_OTHERS_RATIO, 0.25)
                     .or(above(Metric.WAL_HELD_BY_OTHERS_BYTES, 10e9).and(is(Metric.DISK_KNOWN, 0))),
             Hold.MINUTES_5,
-            "Others than the watched slots hold much WAL"),
+            "WAL retention by other slots or the archiver is high"),
     WAL_HELD_TOO_MUCH(
             PAGE,
             above(Metric.WAL_HELD_BY_OTHERS_RATIO, 0.5)
                     .or(above(Metric.WAL_HELD_BY_OTHERS_BYTES, 50e9).and(is(Metric.DISK_KNOWN, 0))),
             Hold.MINUTE,
-            "Others than the watched slots hold too much WAL"),
+            "WAL retention by other slots or the archiver is critical"),
 
-    SLOT_INACTIVE(WARNING, unread(), Hold.MINUTES_2, "Nobody reads the slot"),
-    SLOT_INACTIVE_LONG(PAGE, unread(), Hold.MINUTES_10, "Nobody reads the slot, for long"),
+    SLOT_INACTIVE(WARNING, unread(), Hold.MINUTES_2, "The slot is inactive"),
+    SLOT_INACTIVE_LONG(PAGE, unread(), Hold.MINUTES_10, "The slot remains inactive"),
     STALLED_DOWNSTREAM(
-            WARNING, state(SlotState.STALLED_DOWNSTREAM), Hold.MINUTE, "The reader answers and confirms nothing"),
+            WARNING, state(SlotState.STALLED_DOWNSTREAM), Hold.MINUTE, "The connector is connected but stalled"),
     STALLED_DOWNSTREAM_LONG(
             PAGE,
             state(SlotState.STALLED_DOWNSTREAM),
             Hold.MINUTES_10,
-            "The reader answers and confirms nothing, for long"),
-    HUNG_CLIENT(WARNING, state(SlotState.HUNG_CLIENT), Hold.NONE, "The reader is connected and does not answer"),
-    BLOCKED_BY_STANDBY(PAGE, state(SlotState.BLOCKED_BY_STANDBY), Hold.MINUTE, "A standby holds the connector back"),
+            "The connector remains stalled"),
+    HUNG_CLIENT(WARNING, state(SlotState.HUNG_CLIENT), Hold.NONE, "The replication client is connected but unresponsive"),
+    BLOCKED_BY_STANDBY(PAGE, state(SlotState.BLOCKED_BY_STANDBY), Hold.MINUTE, "The connector is waiting for a standby"),
     HELD_BY_TRANSACTION(
             WARNING,
             state(SlotState.HELD_BY_TRANSACTION)
                     .and(above(Metric.HELD_BEFORE_CONFIRM_BYTES, 1e9).or(above(Metric.RETAINED_RATIO, 0.1))),
             Hold.MINUTES_5,
-            "An open transaction holds WAL, not the connector"),
+            "An open transaction is retaining WAL"),
     HEARTBEAT_OLD(
             WARNING, above(Metric.HEARTBEAT_AGE_SECONDS, 60), Hold.NONE, "No heartbeat has reached Kafka for a minute"),
     HEARTBEAT_DEAD(
@@ -114,66 +114,66 @@ public enum AlertRule {
             above(Metric.HEARTBEAT_AGE_SECONDS, 300),
             Hold.NONE,
             "No heartbeat has reached Kafka for five minutes"),
-    LAG_HIGH(WARNING, above(Metric.LAG_SECONDS, 60), Hold.MINUTES_5, "Events are late"),
-    LAG_VERY_HIGH(PAGE, above(Metric.LAG_SECONDS, 900), Hold.NONE, "Events are a quarter of an hour late"),
+    LAG_HIGH(WARNING, above(Metric.LAG_SECONDS, 60), Hold.MINUTES_5, "Delivery lag is high"),
+    LAG_VERY_HIGH(PAGE, above(Metric.LAG_SECONDS, 900), Hold.NONE, "Delivery lag exceeds 15 minutes"),
     SPILL_STORM(
             WARNING,
             above(Metric.SPILLED_RECENTLY_BYTES, 1e9).or(above(Metric.SPILL_ON_DISK_BYTES, 5e9)),
             Hold.NONE,
-            "The decoder spills much to disk"),
+            "Logical decoding is spilling heavily to disk"),
     CATALOG_XMIN_OLD(
             WARNING,
             above(Metric.CATALOG_XMIN_AGE_TRANSACTIONS, 50e6),
             Hold.MINUTE,
-            "The slot keeps catalog rows from vacuum"),
+            "The slot is blocking catalog vacuum"),
     CATALOG_XMIN_VERY_OLD(
             PAGE,
             above(Metric.CATALOG_XMIN_AGE_TRANSACTIONS, 200e6),
             Hold.MINUTE,
-            "The slot brings transaction wraparound nearer"),
+            "The slot risks transaction ID wraparound"),
 
     TASK_FAILED(WARNING, above(Metric.CONNECTOR_FAILED_TASKS, 0), Hold.NONE, "A task has FAILED"),
     TASK_FAILS_AGAIN(
             PAGE,
             above(Metric.CONNECTOR_FAILED_TASKS, 0).and(atLeast(Metric.CONNECTOR_RESTARTS_RECENTLY, 3)),
             Hold.NONE,
-            "A task fails again and again"),
+            "A task is failing repeatedly"),
     READER_MISSING(
-            PAGE, is(Metric.READER_MISSING, 1), Hold.MINUTES_2, "Connect says RUNNING, and the slot has no reader"),
+            PAGE, is(Metric.READER_MISSING, 1), Hold.MINUTES_2, "The task is RUNNING but its slot is inactive"),
     FAILOVER_NOT_READY(WARNING, is(Metric.FAILOVER_READY, 0), Hold.MINUTES_5, "The slot would not survive a failover"),
     DEAD_LETTERS(WARNING, above(Metric.DEAD_LETTERS_RECENTLY, 0), Hold.NONE, "Rows went to the dead-letter topic"),
     DEAD_LETTERS_MANY(
-            PAGE, above(Metric.DEAD_LETTERS_RECENTLY, 100), Hold.NONE, "Many rows go to the dead-letter topic"),
+            PAGE, above(Metric.DEAD_LETTERS_RECENTLY, 100), Hold.NONE, "The dead-letter rate is high"),
     PARTITIONS_SHORT(
             WARNING,
             below(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO, 0.7),
             Hold.MINUTES_5,
-            "Partitions of the outbox are not made ahead"),
+            "Future outbox partitions are not being created"),
     PARTITIONS_END_SOON(
             PAGE,
             below(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO, 0.3),
             Hold.MINUTE,
-            "Soon no event can be written, for want of a partition"),
+            "Inserts will soon fail because the outbox is running out of partitions"),
     RELAY_LATE(
             WARNING,
             above(Metric.RELAY_OLDEST_EVENT_SECONDS, 60).or(is(Metric.RELAY_BACKLOG_KNOWN, 0)),
             Hold.MINUTE,
-            "Events wait for the polling relay"),
+            "The polling relay is lagging"),
     RELAY_VERY_LATE(
             PAGE,
             above(Metric.RELAY_OLDEST_EVENT_SECONDS, 300),
             Hold.MINUTE,
             "Events have waited for the polling relay for five minutes"),
-    EVENTS_OWED(WARNING, is(Metric.OWES_EVENTS, 1), Hold.MINUTES_5, "Events may be missing and were not sent again"),
-    UPKEEP_FAILING(WARNING, is(Metric.UPKEEP_FAILING, 1), Hold.MINUTES_5, "The upkeep of the outbox fails"),
+    EVENTS_OWED(WARNING, is(Metric.OWES_EVENTS, 1), Hold.MINUTES_5, "Events may be missing and a replay is pending"),
+    UPKEEP_FAILING(WARNING, is(Metric.UPKEEP_FAILING, 1), Hold.MINUTES_5, "Outbox maintenance is failing"),
     ARCHIVER_FAILING(
             WARNING,
             is(Metric.ARCHIVER_FAILING, 1).and(above(Metric.ARCHIVE_READY_SEGMENTS, 10)),
             Hold.MINUTES_5,
-            "The archiver fails and holds WAL, not the connector"),
-    PREFLIGHT(WARNING, above(Metric.PREFLIGHT_FINDINGS, 0), Hold.HOUR, "Settings make a fault worse when it comes"),
+            "WAL archiving is failing and retaining WAL"),
+    PREFLIGHT(WARNING, above(Metric.PREFLIGHT_FINDINGS, 0), Hold.HOUR, "The configuration has risky settings"),
     DATABASE_UNREADABLE(PAGE, is(Metric.DATABASE_UP, 0), Hold.MINUTE, "The database cannot be read"),
-    KAFKA_UNREADABLE(PAGE, is(Metric.KAFKA_UP, 0), Hold.MINUTES_2, "Kafka does not answer the monitor"),
+    KAFKA_UNREADABLE(PAGE, is(Metric.KAFKA_UP, 0), Hold.MINUTES_2, "The monitor cannot reach Kafka"),
     CONNECT_UNREADABLE(WARNING, is(Metric.CONNECT_UP, 0), Hold.MINUTES_2, "Kafka Connect cannot be read");
 
     private static final class Hold {

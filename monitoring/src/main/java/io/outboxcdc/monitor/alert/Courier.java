@@ -72,7 +72,7 @@ public final class Courier implements AutoCloseable {
                 afterTelling.run();
             }
         } catch (RuntimeException e) {
-            LOG.error("The {} could not be told of alerts.", delivery.name(), e);
+            LOG.error("Failed to send alerts to the {}.", delivery.name(), e);
         }
     }
 }

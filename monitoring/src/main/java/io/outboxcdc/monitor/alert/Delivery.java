@@ -176,7 +176,7 @@ public final class Delivery {
         notBefore = clock.instant().plus(pause);
         refused.add(message.group());
         LOG.warn(
-                "{} alerts could not be given to the {}: {}. Next try in {} s.",
+                "Failed to send {} alerts to the {}: {}. Retrying in {} s.",
                 message.alerts().size(),
                 receiver.name(),
                 why.getMessage(),

@@ -35,10 +35,10 @@ final class HttpPost {
         } catch (IOException | IllegalArgumentException e) {
             // The JDK's client refuses some URLs only when it is asked, and names them whole.
             throw new IOException(
-                    url.getHost() + " does not answer (" + e.getClass().getSimpleName() + ")");
+                    url.getHost() + " is unreachable (" + e.getClass().getSimpleName() + ")");
         }
         if (status >= FIRST_REFUSAL) {
-            throw new IOException(url.getHost() + " answers with HTTP " + status);
+            throw new IOException(url.getHost() + " returned HTTP " + status);
         }
     }
 }

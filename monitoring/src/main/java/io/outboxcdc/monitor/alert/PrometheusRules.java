@@ -16,7 +16,7 @@ final class PrometheusRules {
             Severity.PAGE,
             "absent(%1$s) or time() - %1$s > 60".formatted(Metric.LAST_SAMPLE_TIMESTAMP_SECONDS.queryName()),
             Duration.ofMinutes(1),
-            "The slot monitor takes no samples",
+            "The slot monitor is not sampling",
             List.of());
 
     private PrometheusRules() {}

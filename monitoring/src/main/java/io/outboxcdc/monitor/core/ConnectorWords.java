@@ -13,26 +13,26 @@ final class ConnectorWords {
     /** Why nobody reads the slot. */
     static String whyInactive(Observation sample) {
         if (sample.connector().isEmpty()) {
-            return "nobody reads the slot";
+            return "the slot is inactive";
         }
         if (sample.otherSlot().isPresent()) {
-            return "nobody reads the slot: " + readsAnother(sample);
+            return "the slot is inactive: " + readsAnother(sample);
         }
         String name = name(sample);
         Reading<Optional<ConnectorFacts>> reading = sample.connector().get();
         if (sample.isKafkaSilent() && !isHeldByAPerson(sample)) {
-            return "nobody reads the slot, since no connector runs without Kafka: "
+            return "the slot is inactive, since no connector runs without Kafka: "
                     + sample.kafka().flatMap(Reading::reason).orElse("");
         }
         if (reading.reason().isPresent()) {
-            return "nobody reads the slot, and Kafka Connect cannot be asked: "
+            return "the slot is inactive, and Kafka Connect cannot be queried: "
                     + reading.reason().get();
         }
         Optional<ConnectorFacts> found = sample.connectorFacts();
         if (found.isEmpty()) {
-            return "nobody reads the slot: there is no connector " + name;
+            return "the slot is inactive: there is no connector " + name;
         }
-        return "nobody reads the slot: " + why(name, found.get());
+        return "the slot is inactive: " + why(name, found.get());
     }
 
     /** Whether somebody has stopped or paused the connector: it would not run with Kafka either. */
@@ -64,7 +64,7 @@ final class ConnectorWords {
                             .offset()
                             .reason()
                             .map(why -> "it cannot read its offset from Kafka (" + why + ")")
-                            .orElse("it is dead or does not start");
+                            .orElse("it has died or cannot start");
         }
         return "connector " + name + " is " + connector.state() + " and has "
                 + (connector.tasks().isEmpty()
@@ -80,30 +80,30 @@ final class ConnectorWords {
     static String whyNothingIsConfirmed(Observation sample) {
         Optional<ConnectorFacts> connector = sample.connectorFacts();
         if (sample.otherSlot().isPresent()) {
-            return readsAnother(sample) + ", and who reads this one is not watched";
+            return readsAnother(sample) + ", and this slot's client is not monitored";
         }
         if (sample.isKafkaSilent()) {
             return sample.kafka().flatMap(Reading::reason).orElse("");
         }
         if (sample.beingDecoded()) {
-            return "the server has a large transaction or old WAL in work for it, and sends nothing that can be confirmed"
-                    + " before that is done";
+            return "the server is decoding a large transaction or old WAL, and nothing can be confirmed until it"
++ " finishes";
         }
         if (connector.isPresent() && connector.get().offset().reason().isPresent()) {
-            return "Kafka Connect does not give the stored offset ("
-                    + connector.get().offset().reason().get() + "), so look at Kafka first";
+            return "Kafka Connect does not return the stored offset ("
+                    + connector.get().offset().reason().get() + "), so check Kafka first";
         }
         if (connector.isPresent() && !connector.get().config().containsKey("heartbeat.action.query")) {
             return "the connector has no heartbeat.action.query, and without one a quiet outbox confirms nothing";
         }
         if (sample.connector().map(reading -> reading.reason().isPresent()).orElse(false)) {
-            return "Kafka Connect cannot be asked: "
+            return "Kafka Connect cannot be queried: "
                     + sample.connector().get().reason().orElse("");
         }
         return sample.heartbeatsArrive()
-                ? "its heartbeats get into Kafka, and its position does not move: either heartbeat.action.query fails, or the topic"
-                        + " of some event takes nothing"
-                : "what it was sent has not got into Kafka";
+                ? "its heartbeats reach Kafka, but its position does not advance: either heartbeat.action.query fails,"
++ " or an event topic rejects writes"
+                : "the changes it received have not reached Kafka";
     }
 
     /** Of a connector whose {@code slot.name} is not the expected slot. */
@@ -122,9 +122,7 @@ final class ConnectorWords {
     /** What to do about it. */
     static String nameTheSame(Observation sample) {
         ExpectedSlot expected = sample.expected();
-        return "Set slot.name of the connector to " + expected.slot() + ", or tell the monitor who reads the slot"
-                + " (database." + expected.database() + ".slot." + expected.slot() + ".connector) or which one to watch"
-                + " (database." + expected.database() + ".slots).";
+        return "Set slot.name of the connector to " + expected.slot() + ", or configure the slot's connector (database." + expected.database() + ".slot." + expected.slot() + ".connector) or the slot to monitor (database." + expected.database() + ".slots).";
     }
 
     static String name(Observation sample) {

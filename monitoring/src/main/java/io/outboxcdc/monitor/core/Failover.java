@@ -24,7 +24,7 @@ public final class Failover {
         }
         if (server.majorVersion() < COPIES_SINCE) {
             return List.of("the server is PostgreSQL " + server.majorVersion()
-                    + ", and standbys keep copies of slots from 17 on");
+                    + ", and slot synchronization requires 17 or later");
         }
         List<String> problems = new ArrayList<>();
         if (!slot.get().failover()) {

@@ -41,11 +41,11 @@ public enum Ladder {
             return Optional.empty();
         }
         boolean losesSlot = server.heldBytes() > advised.getAsLong();
-        return Optional.of("To keep the database up whatever becomes of the readers: "
+        return Optional.of("To protect the database at the expense of its slots: "
                 + WalAllowance.statement(advised.getAsLong()) + "; "
                 + (losesSlot
                         ? "a slot that holds more, as one does now, is lost at the next checkpoint"
                         : "a slot is lost only when it holds more")
-                + ", and its events are sent again from the outbox.");
+                + ", and its events must then be replayed from the outbox.");
     }
 }

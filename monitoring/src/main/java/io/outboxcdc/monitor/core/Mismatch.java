@@ -55,14 +55,14 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
         /** What has happened, as a sentence. */
         public String describe() {
             if (setForward.orElse(false)) {
-                return "While the connector was stopped, somebody has set its offset forward to " + to
-                        + ", and the slot stands at " + from
-                        + ": what is committed between the two is not delivered.";
+                return "While the connector was stopped, its offset was moved forward to " + to
+                        + ", and the slot is at " + from
+                        + ": events committed between the two are skipped.";
             }
             return "The server was promoted or restored at position " + from
-                    + ", and the reader had already got up to " + to
-                    + " of the former WAL: what is committed between the two is not delivered, and Kafka may have events of"
-                    + " which this server knows nothing.";
+                    + ", and the connector had already reached " + to
+                    + " on the old timeline: events committed between the two are skipped, and Kafka may have events that"
++ " this server lacks.";
         }
 
         private boolean isNews(Instant now) {

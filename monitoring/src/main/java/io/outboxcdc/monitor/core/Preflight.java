@@ -50,10 +50,10 @@ public final class Preflight {
         ExpectedSlot slot = sample.expected();
         return unknown && read
                 ? Optional.of(
-                        "Kafka Connect has no connector " + ConnectorWords.name(sample) + ", and somebody reads slot "
-                                + slot.slot() + ": name the one that does in database." + slot.database() + ".slot."
+                        "Kafka Connect has no connector " + ConnectorWords.name(sample) + ", but a client reads slot "
+                                + slot.slot() + ": name that connector in database." + slot.database() + ".slot."
                                 + slot.slot()
-                                + ".connector, or nobody sees when its offset does not fit")
+                                + ".connector, so that its offset can be checked")
                 : Optional.empty();
     }
 

@@ -16,7 +16,7 @@ public record RelayFacts(long waiting, double oldestSeconds, int attempts, int i
                         ? "No event waits"
                         : Words.count(waiting, "event") + (waiting == 1 ? " waits" : " wait") + ", the oldest for "
                                 + Words.duration(oldestSeconds))
-                + "; " + (instances == 0 ? "no relay runs" : Words.count(instances, "relay") + " at work") + ".";
+                + "; " + (instances == 0 ? "no relay runs" : Words.count(instances, "relay") + " running") + ".";
     }
 
     /** What to do about events that are late. */
@@ -26,7 +26,7 @@ public record RelayFacts(long waiting, double oldestSeconds, int attempts, int i
         }
         return attempts > 0
                 ? "One of them has failed " + Words.count(attempts, "time")
-                        + ", and its aggregate waits for it: see the" + " relay's log."
-                : "See whether Kafka answers, and the relay's log.";
+                        + ", and blocks its aggregate: see the relay's log."
+                : "Check Kafka and the relay's log.";
     }
 }

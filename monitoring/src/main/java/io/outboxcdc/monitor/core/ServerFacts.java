@@ -107,7 +107,7 @@ public record ServerFacts(
             return prepared
                     ? "End that transaction: COMMIT PREPARED " + literal() + " or ROLLBACK PREPARED " + literal()
                             + ", in its database."
-                    : "End that transaction, if need be by SELECT pg_terminate_backend(" + id + ").";
+                    : "End that transaction, if necessary with SELECT pg_terminate_backend(" + id + ").";
         }
 
         private String literal() {

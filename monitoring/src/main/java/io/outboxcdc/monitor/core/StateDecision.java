@@ -51,7 +51,7 @@ public final class StateDecision {
             return new StateFinding(
                     SlotState.UNKNOWN,
                     "the database cannot be read: " + unknown.why(),
-                    "Look whether the server runs and takes the monitor's connection.");
+                    "Check that the server is running and accepts the monitor's connection.");
         }
         ServerFacts server = sample.server().value().orElseThrow();
         Optional<SlotFacts> slot = sample.slot();
@@ -67,22 +67,22 @@ public final class StateDecision {
                     SlotState.MISSING,
                     "there is no logical slot " + sample.expected().slot() + " in this database, and "
                             + sample.serverChange().get(),
-                    "Find out first which server the monitor's address leads to, and which one the connector's.");
+                    "First check which servers the monitor and the connector connect to.");
         }
         if (slot.isEmpty()) {
             return new StateFinding(
                     SlotState.MISSING,
                     "there is no logical slot " + sample.expected().slot() + " in this database"
                             + (server.inRecovery() ? ", which is a standby" : ""),
-                    "Stop the connector and delete its offsets; it must not start before the slot is there. Make the slot anew"
-                            + " and send the events again: " + sendAgain(sample));
+                    "Stop the connector and delete its offsets; it must not start before the slot exists. Recreate the"
++ " slot and replay the events: " + sendAgain(sample));
         }
         Found found = new Found(server, slot.get());
         return questions.stream()
                 .map(question -> question.apply(sample, found))
                 .flatMap(Optional::stream)
                 .findFirst()
-                .orElseGet(() -> new StateFinding(SlotState.OK, "the reader is up to date", ""));
+                .orElseGet(() -> new StateFinding(SlotState.OK, "the connector is up to date", ""));
     }
 
     private static Optional<StateFinding> isLost(Observation sample, Found found) {
@@ -100,7 +100,7 @@ public final class StateDecision {
         return finding(
                 SlotState.LOST,
                 "the slot can never be read again: " + why,
-                "Stop the connector, delete its offsets, and send the events again: " + sendAgain(sample));
+                "Stop the connector, delete its offsets, and replay the events: " + sendAgain(sample));
     }
 
     private static Optional<StateFinding> isOffsetAhead(Observation sample) {
@@ -111,7 +111,7 @@ public final class StateDecision {
             return finding(
                     SlotState.OFFSET_AHEAD,
                     sample.serverChange().get(),
-                    next + " If it is, go on as after a restore: this ends when a slot is registered on it.");
+                    next + " If it is, follow the restore procedure: the alert resolves when a slot is registered on it.");
         }
         return sample.mismatch()
                 .ahead()
@@ -132,7 +132,7 @@ public final class StateDecision {
                         SlotState.OFFSET_AHEAD,
                         found.describe(),
                         "Delete the offset of connector " + ConnectorWords.name(sample)
-                                + " before you start it: it then goes on where the slot stands."));
+                                + " before you start it: it then resumes at the slot's position."));
     }
 
     private static Optional<StateFinding> hasOffsetGap(Observation sample) {
@@ -147,39 +147,39 @@ public final class StateDecision {
     private static StateFinding madeAnew(Observation sample, Gap gap) {
         return new StateFinding(
                 SlotState.OFFSET_GAP,
-                "the slot was gone, and another one was made in its place at " + gap.slot()
-                        + ", while its reader had got up to " + gap.offset() + ": events in " + Words.bytes(gap.bytes())
-                        + " of WAL are not delivered, unless they were sent again",
-                "If outboxctl slot recreate is sending them again, or has just done so, this ends by itself. If not, stop the"
-                        + " connector, delete its offsets, and send the events again: " + sendAgain(sample)
-                        + " If they were sent by hand, register the slot: DELETE FROM outbox_slot WHERE slot_name = '"
+                "the slot was dropped and recreated at " + gap.slot()
+                        + ", but the connector had only reached " + gap.offset() + ": events in " + Words.bytes(gap.bytes())
+                        + " of WAL are not delivered, unless they were replayed",
+                "If outboxctl slot recreate is replaying them, or just did, this resolves by itself. Otherwise stop"
++ " the connector, delete its offsets, and replay the events: " + sendAgain(sample)
+                        + " After a manual replay, register the slot: DELETE FROM outbox_slot WHERE slot_name = '"
                         + sample.expected().slot() + "', then apply 50_grants.sql.");
     }
 
     private static StateFinding gapWithoutOffset(Observation sample, Gap gap) {
         return new StateFinding(
                 SlotState.OFFSET_GAP,
-                "the slot was moved to " + gap.slot() + ", its reader had got up to " + gap.offset()
-                        + ", and the stored offset that shows it is deleted: unless they were sent again, events in "
+                "the slot was moved to " + gap.slot() + ", the connector had only reached " + gap.offset()
+                        + ", and its stored offset was deleted: unless they were replayed, events in "
                         + Words.bytes(gap.bytes()) + " of WAL are lost",
-                "If the events were sent again, start the connector. If not, do that first: " + sendAgain(sample));
+                "If the events were replayed, start the connector. Otherwise replay them first: " + sendAgain(sample));
     }
 
     private static StateFinding gap(Observation sample, Gap gap) {
         return new StateFinding(
                 SlotState.OFFSET_GAP,
-                "the slot stands at " + gap.slot() + ", beyond position " + gap.offset()
+                "the slot is at " + gap.slot() + ", beyond position " + gap.offset()
                         + " that connector "
                         + ConnectorWords.name(sample) + " has stored: " + Words.bytes(gap.bytes())
                         + " of WAL will never be delivered" + asLastSeen(sample),
-                "Do not restart the connector: it would go on behind them. Stop it, delete its offsets, and send the events"
-                        + " of before again: " + sendAgain(sample));
+                "Do not restart the connector: it would skip these events. Stop it, delete its offsets, and replay"
++ " the events: " + sendAgain(sample));
     }
 
     /** A slot that was moved or dropped says nothing of what was delivered before. */
     private static String sendAgain(Observation sample) {
-        return "outboxctl slot recreate --send-again-since TIME, which is that of the last event that is surely in Kafka, less your"
-                + " longest transaction"
+        return "outboxctl slot recreate --send-again-since TIME, where TIME is that of the last event known to be in"
++ " Kafka minus your longest transaction"
                 + sample.memory()
                         .lastActive()
                         .filter(last ->
@@ -190,7 +190,7 @@ public final class StateDecision {
     }
 
     private static String asLastSeen(Observation sample) {
-        return sample.isOffsetTold() ? "" : " (as last seen: Kafka Connect does not tell the connector's offset now)";
+        return sample.isOffsetTold() ? "" : " (as last seen: the connector's current offset is unavailable)";
     }
 
     /** Says also what it would hide: that the slot is about to be lost, and who does not read it. */
@@ -205,7 +205,7 @@ public final class StateDecision {
                 .map(beside -> new StateFinding(
                         SlotState.PUBLICATION_BROKEN,
                         cause + beside.cause(),
-                        RAISE_THE_LIMIT + ". " + next + " Then get the reader going."))
+                        RAISE_THE_LIMIT + ". " + next + " Then get the connector running."))
                 .or(() -> isInactive(sample, found)
                         .map(beside -> new StateFinding(
                                 SlotState.PUBLICATION_BROKEN,
@@ -230,9 +230,9 @@ public final class StateDecision {
                 .flatMap(position -> finding(
                         SlotState.PUBLICATION_BROKEN,
                         "publication " + sample.expected().publication()
-                                + " was dropped and made anew, and the slot has not" + " passed position " + position
-                                + " yet: rows from before are stuck or skipped",
-                        "Compare the outbox with the topics, and send again what is missing."));
+                                + " was dropped and recreated, and the slot has not passed position " + position
+                                + " yet: earlier rows are stuck or skipped",
+                        "Run outboxctl verify and replay the missing events."));
     }
 
     private static Optional<StateFinding> isUnreserved(Observation sample, Found found) {
@@ -244,7 +244,7 @@ public final class StateDecision {
                 "the slot needs " + Words.bytes(found.slot.retainedBytes(found.server.head()))
                         + " of WAL, more than max_slot_wal_keep_size: the next checkpoint may drop it"
                         + (found.slot.active() ? "" : "; " + ConnectorWords.whyInactive(sample)),
-                RAISE_THE_LIMIT + ", and get the reader going.");
+                RAISE_THE_LIMIT + ", and get the connector running.");
     }
 
     private Optional<StateFinding> isBlockedByStandby(Observation sample, Found found) {
@@ -262,8 +262,8 @@ public final class StateDecision {
                 .orElse("a standby has not confirmed yet");
         return finding(
                 SlotState.BLOCKED_BY_STANDBY,
-                "the server sends nothing that the standbys in synchronized_standby_slots do not have: " + who,
-                "Start the standby, or take it out of synchronized_standby_slots.");
+                "the server sends only WAL that the standbys in synchronized_standby_slots have received: " + who,
+                "Start the standby, or remove it from synchronized_standby_slots.");
     }
 
     private static Optional<StateFinding> isInactive(Observation sample, Found found) {
@@ -278,7 +278,7 @@ public final class StateDecision {
                 SlotState.INACTIVE,
                 why,
                 (sample.pointsToKafka() && !ConnectorWords.isHeldByAPerson(sample)
-                                ? "Look at Kafka's brokers first, then get the connector running"
+                                ? "Check the Kafka brokers first, then get the connector running"
                                 : "Get the connector running")
                         + "; until then the server keeps all WAL for it.",
                 why));
@@ -293,12 +293,12 @@ public final class StateDecision {
         }
         return finding(
                 SlotState.HUNG_CLIENT,
-                "the reader at " + sender.get().client() + " is connected and has not answered for "
+                "the client at " + sender.get().client() + " is connected and has not answered for "
                         + Words.duration(sender.get().replyAgeSeconds().getAsDouble()),
                 timeout > 0
                         ? "The server ends the connection after " + Words.duration(timeout)
-                                + ". Look at the worker's process."
-                        : "wal_sender_timeout is off, so the server waits for ever. Look at the worker's process.");
+                                + ". Check the worker process."
+                        : "wal_sender_timeout is off, so the server waits indefinitely. Check the worker process.");
     }
 
     private Optional<StateFinding> isStalled(Observation sample, Found found) {
@@ -317,14 +317,14 @@ public final class StateDecision {
         String why = ConnectorWords.whyNothingIsConfirmed(sample);
         return Optional.of(new StateFinding(
                 SlotState.STALLED_DOWNSTREAM,
-                "the reader answers and has confirmed nothing for "
+                "the connector is connected but has confirmed nothing for "
                         + Words.duration(sample.standstill()) + ", with " + Words.bytes(unconfirmed) + " to confirm: "
                         + why,
                 sample.beingDecoded() && !sample.isKafkaSilent()
-                        ? "Wait, and leave the connector alone: for a new reader the server would begin anew."
+                        ? "Wait, and do not restart the connector: decoding would start over."
                         : sample.heartbeatsArrive()
-                                ? "Look at the connector's log, which says what fails."
-                                : "Look at Kafka's brokers, then at the connector's log.",
+                                ? "Check the connector's log for the cause."
+                                : "Check the Kafka brokers, then the connector's log.",
                 why));
     }
 
@@ -335,8 +335,8 @@ public final class StateDecision {
         }
         return finding(
                 SlotState.BACKPRESSURE,
-                "the reader takes less than is written: " + Words.bytes(unsent) + " are flushed and not sent",
-                "If it stays so: look at the worker's processor and at Kafka's produce latency.");
+                "the connector cannot keep up with writes: " + Words.bytes(unsent) + " are flushed and not sent",
+                "If this persists, check the worker's CPU and Kafka's produce latency.");
     }
 
     private Optional<StateFinding> isHeldByTransaction(Observation sample, Found found) {
@@ -349,7 +349,7 @@ public final class StateDecision {
         }
         return finding(
                 SlotState.HELD_BY_TRANSACTION,
-                "the reader is up to date; " + Words.bytes(found.slot.heldBeforeConfirmBytes()) + " of WAL are held by "
+                "the connector is up to date; " + Words.bytes(found.slot.heldBeforeConfirmBytes()) + " of WAL are held by "
                         + oldest.get().describe(),
                 oldest.get().remedy() + " The connector is not the cause.");
     }
@@ -360,7 +360,7 @@ public final class StateDecision {
         }
         return finding(
                 SlotState.CATCHING_UP,
-                "the reader is " + (sample.lag().atLeast() ? "at least " : "")
+                "the connector is " + (sample.lag().atLeast() ? "at least " : "")
                         + Words.duration(sample.lag().seconds()) + " behind and "
                         + (sample.standstill().compareTo(thresholds.catchingUpLag()) > 0
                                 ? "has confirmed nothing for " + Words.duration(sample.standstill())

@@ -45,16 +45,16 @@ public record WalHolder(Optional<String> slot, String who, String next) {
         return switch (holder.kind()) {
             case LOGICAL_SLOT ->
                 holder.active()
-                        ? "Look why its reader confirms nothing."
-                        : "Get its reader running, or drop the slot if it has none any more.";
+                        ? "Check why its client confirms nothing."
+                        : "Start its client, or drop the slot if it is no longer used.";
             case PHYSICAL_SLOT ->
                 holder.active()
-                        ? "Look why its standby is behind."
-                        : "Start the standby that reads it, or drop the slot if there is none any more.";
+                        ? "Check why its standby lags."
+                        : "Start the standby that reads it, or drop the slot if the standby is gone.";
             case ARCHIVER ->
                 holder.active()
-                        ? "Archiving is slower than what is written; make it faster."
-                        : "Mend archive_command; the server's log says what fails. What is not archived stays.";
+                        ? "Archiving cannot keep up with writes; speed it up."
+                        : "Fix archive_command; see the server's log. WAL is retained until it is archived.";
         };
     }
 }

@@ -53,17 +53,18 @@ final class KeptConnection implements AutoCloseable {
                     ConnectionFailure.why(e) + (e.getSQLState() == null ? "" : " (SQLSTATE " + e.getSQLState() + ")");
             lastFailure = lastFailure.lines().findFirst().orElse(lastFailure);
             if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
-                lastFailure += "; the monitor's user needs pg_monitor, and what sql/50_grants.sql gives outbox_monitor";
+                lastFailure += "; the monitor's user needs pg_monitor and the privileges that sql/50_grants.sql grants to"
++ " outbox_monitor";
             }
             if (e.getSQLState() != null && e.getSQLState().startsWith(LOGIN_REFUSED)) {
-                lastFailure += "; see the user and the password in the monitor's configuration, and pg_hba.conf";
+                lastFailure += "; check the monitor's user and password, and pg_hba.conf";
             }
             return failed();
         } catch (RuntimeException e) {
             // Whatever it is, it is about this database, and must not cost the others their sample.
-            String failure = "the monitor could not understand it: " + e;
+            String failure = "unexpected error while reading it: " + e;
             if (!failure.equals(lastFailure)) {
-                LOG.warn("The reading of {} failed.", target, e);
+                LOG.warn("Failed to read {}.", target, e);
             }
             lastFailure = failure;
             return failed();
@@ -96,7 +97,7 @@ final class KeptConnection implements AutoCloseable {
             try {
                 open.connection().close();
             } catch (SQLException e) {
-                LOG.debug("The connection to {} was not closed in order.", target, e);
+                LOG.debug("Failed to close the connection to {}.", target, e);
             }
         }
     }

@@ -60,19 +60,19 @@ function replaceChildren(parent, children) {
 
 function forecast(slot) {
   if (slot.eta_seconds !== null) return slot.eta_event + " in " + duration(slot.eta_seconds);
-  return slot.disk_known ? "nothing foreseeable" : "unknown: set wal.path or wal.volume";
+  return slot.disk_known ? "no limit approaching" : "unknown: set wal.path or wal.volume";
 }
 
 function figures(slot) {
   const list = slot.state === "MISSING" ? [] : [
-    ["WAL held", bytes(slot.retained_bytes)],
+    ["WAL retained", bytes(slot.retained_bytes)],
     ["Unconfirmed", bytes(slot.unconfirmed_bytes)],
     ["Lag", (slot.lag_at_least ? "at least " : "") + duration(slot.lag_seconds)],
     ["Forecast", forecast(slot)],
   ];
-  if (slot.heartbeat_age_seconds !== undefined) list.push(["Newest heartbeat", duration(slot.heartbeat_age_seconds)]);
+  if (slot.heartbeat_age_seconds !== undefined) list.push(["Heartbeat age", duration(slot.heartbeat_age_seconds)]);
   if (slot.dead_letters_per_minute !== undefined) {
-    list.push(["Dead letters a minute", slot.dead_letters_per_minute.toFixed(1)]);
+    list.push(["Dead letters per minute", slot.dead_letters_per_minute.toFixed(1)]);
   }
   if (slot.outbox) {
     list.push(["Outbox", bytes(slot.outbox.bytes) + ", about " + count(slot.outbox.estimated_rows, "row")]);
@@ -104,7 +104,7 @@ function newChart(holder, slot) {
     height: 200,
     series: [
       { label: "Time", value: (u, v) => v == null ? "" : new Date(v * 1000).toLocaleString([], { hourCycle: "h23" }) },
-      { label: "WAL held", stroke: () => colour("--held"), width: 2, points: { show: false }, value: (u, v) => v == null ? "" : bytes(v) },
+      { label: "WAL retained", stroke: () => colour("--held"), width: 2, points: { show: false }, value: (u, v) => v == null ? "" : bytes(v) },
       { label: "Unconfirmed", stroke: () => colour("--behind"), width: 2, points: { show: false }, value: (u, v) => v == null ? "" : bytes(v) },
     ],
     scales: { y: { range: (u, low, high) => [0, Math.max(high * 1.1, 1024)] } },
@@ -187,10 +187,10 @@ function show(detail) {
   }
   const age = Date.now() - detail.time;
   freshness.className = age > STALE_MS ? "stale" : "";
-  freshness.textContent = age > STALE_MS ? "The last sample is " + duration(age / 1000) + " old" : "Up to date";
+  freshness.textContent = age > STALE_MS ? "The last sample is " + duration(age / 1000) + " old" : "Sampling; " + count(detail.alerts.length, "active alert");
   detail.slots.forEach(showSlot);
   showList("alerts", detail.alerts.map(alertItem), "None.");
-  showList("connectors", detail.connectors.map(connectorItem), "None is watched.");
+  showList("connectors", detail.connectors.map(connectorItem), "None configured.");
   const relays = detail.databases.filter(database => database.relay);
   document.getElementById("relays-section").hidden = relays.length === 0;
   showList("relays", relays.map(database => element("li", "", database.database + ": " + database.relay)), "None.");
@@ -214,7 +214,7 @@ async function load() {
   } catch (failure) {
     const freshness = document.getElementById("freshness");
     freshness.className = "stale";
-    freshness.textContent = "The monitor does not answer. What is below may be old.";
+    freshness.textContent = "The monitor is unreachable. The data below may be stale.";
   }
 }
 

@@ -149,7 +149,7 @@ class AlertEngineTest {
         at(0, state(SlotState.LOST));
 
         assertThat(at(5, state(SlotState.OK)).get(0).detail())
-                .isEqualTo("It seems to be over since 2026-03-01T12:00:05Z.\nnow");
+                .isEqualTo("The condition has been clear since 2026-03-01T12:00:05Z.\nnow");
         assertThat(at(10, state(SlotState.UNKNOWN)).get(0).detail()).isEqualTo("found");
         assertThat(at(15, state(SlotState.LOST)).get(0).detail()).isEqualTo("found");
     }
@@ -163,7 +163,7 @@ class AlertEngineTest {
         assertThat(at(370, lag(10)))
                 .singleElement()
                 .satisfies(alert -> assertThat(alert.line())
-                        .endsWith("which was: Events are late. It ended at 2026-03-01T12:05:10Z. now"));
+                        .endsWith("which was: Delivery lag is high. It ended at 2026-03-01T12:05:10Z. now"));
     }
 
     /** What would break: told as begun, it would not be told when it comes again. */
@@ -217,8 +217,8 @@ class AlertEngineTest {
         inactive(100, "stopped");
         assertThat(alert(159, "stopped").text()).isEqualTo("what to do");
 
-        assertThat(alert(160, "stopped").text()).isEqualTo("The reason is another one than before. what to do");
-        assertThat(alert(165, "no Kafka").text()).startsWith("The reason is another one");
+        assertThat(alert(160, "stopped").text()).isEqualTo("The cause has changed. what to do");
+        assertThat(alert(165, "no Kafka").text()).startsWith("The cause has changed");
     }
 
     /** The reason that the alert is told with. */

@@ -51,7 +51,7 @@ class StateDecisionTest {
                         healthy().partitionedWithoutRoot()),
                 Arguments.of(
                         SlotState.PUBLICATION_BROKEN,
-                        "dropped and made anew",
+                        "dropped and recreated",
                         healthy().publicationMadeAnew(1)),
                 Arguments.of(
                         SlotState.PUBLICATION_BROKEN,
@@ -94,7 +94,7 @@ class StateDecisionTest {
                 Arguments.of(SlotState.UNRESERVED, "next checkpoint", healthy().walStatus("unreserved")),
                 Arguments.of(
                         SlotState.UNRESERVED,
-                        "may drop it; nobody reads the slot: connector main/outbox is STOPPED",
+                        "may drop it; the slot is inactive: connector main/outbox is STOPPED",
                         healthy().walStatus("unreserved").inactive().connector("STOPPED", "RUNNING")),
                 Arguments.of(
                         SlotState.BLOCKED_BY_STANDBY,
@@ -134,7 +134,7 @@ class StateDecisionTest {
                         healthy().unconfirmed(1).standstill(LONG).config(Map.of("slot.name", "debezium"))),
                 Arguments.of(
                         SlotState.INACTIVE,
-                        "cannot be asked: refused",
+                        "cannot be queried: refused",
                         healthy().inactive().connectDown("refused")),
                 Arguments.of(
                         SlotState.INACTIVE,
@@ -162,11 +162,11 @@ class StateDecisionTest {
                         healthy().unconfirmed(1).connector("PAUSED", "PAUSED")),
                 Arguments.of(
                         SlotState.STALLED_DOWNSTREAM,
-                        "has not got into Kafka",
+                        "have not reached Kafka",
                         healthy().unconfirmed(1).standstill(LONG)),
                 Arguments.of(
                         SlotState.STALLED_DOWNSTREAM,
-                        "its heartbeats get into Kafka, and its position does not move",
+                        "its heartbeats reach Kafka, but its position does not advance",
                         healthy().unconfirmed(1).standstill(LONG).heartbeat(NOW)),
                 Arguments.of(
                         SlotState.STALLED_DOWNSTREAM,
@@ -174,11 +174,11 @@ class StateDecisionTest {
                         healthy().unconfirmed(1).standstill(LONG).config(Map.of())),
                 Arguments.of(
                         SlotState.STALLED_DOWNSTREAM,
-                        "the server has a large transaction or old WAL in work",
+                        "the server is decoding a large transaction or old WAL",
                         healthy().unconfirmed(1).standstill(LONG).beingDecoded()),
                 Arguments.of(
                         SlotState.BACKPRESSURE,
-                        "takes less than is written",
+                        "cannot keep up",
                         healthy().unsent(100 * MB).writeWaits(2)),
                 Arguments.of(
                         SlotState.HELD_BY_TRANSACTION,
@@ -219,8 +219,8 @@ class StateDecisionTest {
     @Test
     void aSlotThatWasMadeAnewMayBeARepairAtWork() {
         assertThat(DECISION.of(madeAnew().build()).next())
-                .startsWith("If outboxctl slot recreate is sending them again")
-                .contains("this ends by itself");
+                .startsWith("If outboxctl slot recreate is replaying them")
+                .contains("this resolves by itself");
     }
 
     private static SampleBuilder madeAnew() {
@@ -246,12 +246,12 @@ class StateDecisionTest {
         assertThat(unread.state()).isEqualTo(SlotState.PUBLICATION_BROKEN);
         assertThat(unread.cause())
                 .isEqualTo(
-                        "[PUBLICATION_MISSING] publication outbox does not exist; and nobody reads the slot: connector main/outbox is STOPPED");
+                        "[PUBLICATION_MISSING] publication outbox does not exist; and the slot is inactive: connector main/outbox is STOPPED");
         assertThat(unread.next())
                 .containsSubsequence("Stop the connector", "30_publication.sql", "start the connector")
                 .contains("After that: Get the connector running");
         assertThat(ending.cause()).contains("the next checkpoint may drop it", "connector main/outbox is STOPPED");
-        assertThat(ending.next()).startsWith("Raise max_slot_wal_keep_size now").endsWith("Then get the reader going.");
+        assertThat(ending.next()).startsWith("Raise max_slot_wal_keep_size now").endsWith("Then get the connector running.");
     }
 
     @Test
@@ -262,7 +262,7 @@ class StateDecisionTest {
                                 .offsetUnreadable()
                                 .build())
                         .next())
-                .startsWith("Look at Kafka's brokers first");
+                .startsWith("Check the Kafka brokers first");
         assertThat(DECISION.of(healthy().inactive().kafkaDown().build()).next())
                 .as("only the monitor's own login is refused")
                 .startsWith("Get the connector running");

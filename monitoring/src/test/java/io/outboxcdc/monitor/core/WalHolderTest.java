@@ -37,7 +37,7 @@ class WalHolderTest {
                         healthy().retained(MB).standbyHolds(900 * MB).writer(7200)),
                 Arguments.of(
                         "logical slot outbox (900 MB, inactive)",
-                        "Get its reader running",
+                        "Start its client",
                         healthy().unconfirmed(900 * MB).inactive().writer(7200)));
     }
 

@@ -57,7 +57,7 @@ class SlotTrackTest {
         assertThat(gap(healthy().offsetAgainstHead(-7))).isEqualTo(7);
         assertThat(gap(healthy().noOffset())).isEqualTo(7);
         assertThat(take(healthy().noOffset().inactive()).finding().next())
-                .startsWith("If the events were sent again, start the connector. If not, do that first");
+                .startsWith("If the events were replayed, start the connector. Otherwise replay them first");
         assertThat(gap(healthy())).as("a reader has gone on from there").isZero();
     }
 

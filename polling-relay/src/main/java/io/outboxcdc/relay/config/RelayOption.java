@@ -24,9 +24,9 @@ public enum RelayOption {
             ConfigDef.Type.STRING,
             "outbox_relay",
             new NonEmptyString(),
-            "The role of sql/65_polling.sql. Another one is asked for each row that it marks whether the row is legal, and"
-                    + " cannot mark one that is not."),
-    JDBC_PASSWORD("jdbc.password", ConfigDef.Type.PASSWORD, "", null, "Its password."),
+            "The role created by sql/65_polling.sql. Other roles are subject to row validation and cannot mark"
++ " invalid rows as published."),
+    JDBC_PASSWORD("jdbc.password", ConfigDef.Type.PASSWORD, "", null, "Password of that role."),
     TABLE(
             "table",
             ConfigDef.Type.STRING,
@@ -38,93 +38,93 @@ public enum RelayOption {
             ConfigDef.Type.LIST,
             List.of("id", "aggregate_type", "aggregate_id", "event_type", "payload", "headers"),
             null,
-            "The columns that the router gets, separated by commas: those that the connector's publication has, so that"
-                    + " dead letters have the same."),
+            "Comma-separated columns passed to the router. Match the connector's publication to get identical"
++ " dead letters."),
     NAME(
             "relay.name",
             ConfigDef.Type.STRING,
             "outbox",
             new NonEmptyString(),
-            "Name in Kafka: transactional ids and groups are <name>-relay-<shard>. The same for all instances of one"
-                    + " database, and for those of no other."),
+            "Prefix of transactional ids and groups: <name>-relay-<shard>. Shared by all instances for one"
++ " outbox, and unique to it."),
     SOURCE_NAME(
             "source.name",
             ConfigDef.Type.STRING,
             "outbox",
             new NonEmptyString(),
-            "What the connector has as topic.prefix; of use for cloudevents.headers only."),
+            "Equivalent of the connector's topic.prefix. Used only for cloudevents.headers."),
     POSITION_TOPIC(
             "position.topic",
             ConfigDef.Type.STRING,
             "outbox.relay",
             new NonEmptyString(),
-            "A topic that stays empty: the notes of which batch was published last are stored as offsets of it."),
+            "An empty topic whose committed offsets record the last published batch."),
     TOPICS_CREATE(
             "topics.create",
             ConfigDef.Type.BOOLEAN,
             true,
             null,
-            "Whether topics are made that are not there, with the broker's defaults; the dead-letter topic with one"
-                    + " partition and unlimited retention."),
+            "Create missing topics with broker defaults. The dead-letter topic gets one partition and unlimited"
++ " retention."),
     BATCH_ROWS(
             "batch.max.rows",
             ConfigDef.Type.INT,
             500,
             Range.between(1, 2_000),
-            "Events of one transaction. There may be fewer: the note of a batch has to fit into 4096 characters."),
+            "Maximum events per transaction. Batches shrink if their offset metadata would exceed 4096"
++ " characters."),
     BATCH_BYTES(
             "batch.max.bytes",
             ConfigDef.Type.LONG,
             8_388_608L,
             Range.atLeast(1),
-            "Bytes that the events of one transaction may have in memory. What the database has compressed counts as the most"
-                    + " that it can be."),
+            "Maximum in-memory size of a batch. Compressed values count at their largest possible size."),
     POLL_MIN(
             "poll.interval.min.ms",
             ConfigDef.Type.LONG,
             25L,
             Range.between(1, 60_000),
-            "Shortest pause between two looks, unless there is a backlog. It doubles each time that nothing is found."),
+            "Minimum delay between polls when there is no backlog. Doubles after each empty poll."),
     POLL_MAX(
             "poll.interval.max.ms",
             ConfigDef.Type.LONG,
             500L,
             Range.between(1, 60_000),
-            "Longest such pause: how late an event can be noticed whose notification was lost, or where there are none."),
+            "Maximum delay between polls. Bounds latency when notifications are lost or disabled."),
     RETRY_MIN(
             "retry.interval.min.ms",
             ConfigDef.Type.LONG,
             1_000L,
             Range.atLeast(1),
-            "How long an aggregate waits after its event failed for the first time. It doubles each time."),
-    RETRY_MAX("retry.interval.max.ms", ConfigDef.Type.LONG, 60_000L, Range.atLeast(1), "The longest such wait."),
+            "Initial backoff for an aggregate whose event failed. Doubles after each failure."),
+    RETRY_MAX("retry.interval.max.ms", ConfigDef.Type.LONG, 60_000L, Range.atLeast(1), "Maximum backoff."),
     LEASE(
             "lease.duration.ms",
             ConfigDef.Type.LONG,
             10_000L,
             Range.atLeast(1_000),
-            "After this long without a sign of life an instance's shards go to others."),
+            "Time after which other instances take over an unresponsive instance's shards."),
     RETENTION(
             "retention.ms",
             ConfigDef.Type.LONG,
             604_800_000L,
             Range.atLeast(0),
-            "How long published events stay in the table; 7 days."),
+            "Retention of published events; 7 days by default."),
     CLEANUP_INTERVAL(
             "cleanup.interval.ms",
             ConfigDef.Type.LONG,
             60_000L,
             Range.atLeast(100),
-            "How often old events are removed."),
+            "Interval between retention runs."),
     CLEANUP_ROWS(
-            "cleanup.batch.rows", ConfigDef.Type.INT, 5_000, Range.atLeast(1), "Rows that one transaction removes."),
+            "cleanup.batch.rows", ConfigDef.Type.INT, 5_000, Range.atLeast(1), "Rows deleted per transaction."),
     HTTP_ADDRESS(
             "http.address",
             ConfigDef.Type.STRING,
             "127.0.0.1",
             new NonEmptyString(),
-            "Where metrics and health are served; 0.0.0.0 for all."),
-    HTTP_PORT("http.port", ConfigDef.Type.INT, 8091, Range.between(0, 65_535), "The port for it; 0 for a free one.");
+            "Listen address for metrics and health; 0.0.0.0 for all interfaces."),
+    HTTP_PORT("http.port", ConfigDef.Type.INT, 8091, Range.between(0, 65_535), "Listen port; 0 picks a free one.");
 
     /** Options of this prefix are settings of Kafka's producer, and of its admin client. */
     public static final String KAFKA = "kafka.";

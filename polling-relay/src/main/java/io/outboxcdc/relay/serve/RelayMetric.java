@@ -4,16 +4,16 @@ import java.util.Locale;
 
 /** What the relay counts. The name in Prometheus is {@code outbox_relay_} and the constant in lower case. */
 public enum RelayMetric {
-    PUBLISHED(Kind.COUNTER, "Events that were published, dead letters among them"),
-    DEAD_LETTERS(Kind.COUNTER, "Events that were published as dead letters"),
-    BATCHES(Kind.COUNTER, "Transactions that were committed"),
-    FAILED_ATTEMPTS(Kind.COUNTER, "Events that Kafka or the router did not take, each time they were tried"),
-    RECOVERED(Kind.COUNTER, "Events of a predecessor that were published and not yet marked"),
+    PUBLISHED(Kind.COUNTER, "Events published, including dead letters"),
+    DEAD_LETTERS(Kind.COUNTER, "Events published as dead letters"),
+    BATCHES(Kind.COUNTER, "Kafka transactions committed"),
+    FAILED_ATTEMPTS(Kind.COUNTER, "Publish attempts rejected by Kafka or the router"),
+    RECOVERED(Kind.COUNTER, "Events that a shard's previous owner published but did not mark"),
     INTERRUPTIONS(Kind.COUNTER, "Shard restarts after a database or Kafka failure"),
-    REMOVED(Kind.COUNTER, "Published events that were removed from the table"),
-    SHARDS(Kind.GAUGE, "Shards that this instance has"),
-    BLOCKED_AGGREGATES(Kind.GAUGE, "Aggregates of these shards that wait behind an event that failed"),
-    LAG_SECONDS(Kind.GAUGE, "Age of the oldest unpublished event of these shards; 0 when there is none");
+    REMOVED(Kind.COUNTER, "Published events deleted by retention"),
+    SHARDS(Kind.GAUGE, "Shards owned by this instance"),
+    BLOCKED_AGGREGATES(Kind.GAUGE, "Aggregates in this instance's shards that are blocked by a failed event"),
+    LAG_SECONDS(Kind.GAUGE, "Age of the oldest unpublished event in this instance's shards; 0 if none");
 
     /** How a metric behaves. */
     public enum Kind {
