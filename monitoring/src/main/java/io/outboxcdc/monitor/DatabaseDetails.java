@@ -76,8 +76,8 @@ final class DatabaseDetails {
                     .flatMap(ServerFacts::relay)
                     .ifPresent(relay -> sentences.add(relay.value()
                             .map(facts -> facts.describe() + " " + facts.next())
-                            .orElse(Words.sentence(
-                                    "The backlog cannot be read: " + relay.reason().orElse("")))));
+                            .orElse(Words.sentence("The backlog cannot be read: "
+                                    + relay.reason().orElse("")))));
         }
         if (rule == AlertRule.UPKEEP_FAILING) {
             Optional.ofNullable(upkeep.get(database.name()))

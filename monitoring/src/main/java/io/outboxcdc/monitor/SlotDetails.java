@@ -60,7 +60,7 @@ final class SlotDetails {
         return switch (rule) {
             case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, OFFSET_AHEAD, PUBLICATION_BROKEN ->
                 "Events may be missing, including some from before this alert. Run outboxctl verify without --since"
-+ " and replay the lost events. Add --at-least-once if events were already replayed.\n";
+                        + " and replay the lost events. Add --at-least-once if events were already replayed.\n";
             default -> "";
         };
     }
@@ -78,7 +78,7 @@ final class SlotDetails {
         if (rule.metrics().contains(Metric.OWES_EVENTS)) {
             sentences.add(
                     "The slot may have skipped events, and retention is suspended. Run outboxctl verify, and replay lost"
-+ " events with outboxctl slot recreate "
+                            + " events with outboxctl slot recreate "
                             + slot.expected().slot() + " --send-again-since TIME."
                             + " If none is missing: UPDATE outbox_slot SET owes_events = false WHERE slot_name = '"
                             + slot.expected().slot() + "'.");

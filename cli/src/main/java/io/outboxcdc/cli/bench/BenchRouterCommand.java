@@ -31,7 +31,7 @@ import java.util.stream.Stream;
         name = "router",
         description = {
             "Benchmarks this router against Debezium's outbox event router on the same records. Reports median"
-+ " nanoseconds and bytes per record, and their ratios.",
+                    + " nanoseconds and bytes per record, and their ratios.",
             "Takes about four minutes. Run it on an idle machine."
         })
 final class BenchRouterCommand implements Callable<Integer> {
@@ -42,9 +42,7 @@ final class BenchRouterCommand implements Callable<Integer> {
     @Option(names = "--json", paramLabel = "FILE", description = "Write the result to this file, as JSON.")
     private @Nullable Path json;
 
-    @Option(
-            names = "--quick",
-            description = "Run for half a minute, as a smoke test. The results are not reliable.")
+    @Option(names = "--quick", description = "Run for half a minute, as a smoke test. The results are not reliable.")
     private boolean quick;
 
     @Option(
@@ -61,8 +59,7 @@ final class BenchRouterCommand implements Callable<Integer> {
         Path folder = file == null ? null : file.getParent();
         if (file != null && (Files.isDirectory(file) || folder == null || !Files.isDirectory(folder))) {
             throw new ParameterException(
-                    command.commandLine(),
-                    "--json " + json + " must be a file in an existing directory.");
+                    command.commandLine(), "--json " + json + " must be a file in an existing directory.");
         }
         PrintWriter out = command.commandLine().getOut();
         PrintWriter err = command.commandLine().getErr();

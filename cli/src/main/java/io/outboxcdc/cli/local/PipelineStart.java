@@ -33,9 +33,10 @@ public final class PipelineStart {
     /** A slot without a reader holds WAL, so nobody may be left unaware of one. */
     public static void tellWhatStays(StackArguments arguments, PrintWriter err) {
         if (arguments.usesGivenDatabase()) {
-            err.println("The slot 'outbox' stays in your database and retains WAL until a connector reads it. To remove it:"
-+ " SELECT pg_drop_replication_slot('outbox'); DELETE FROM public.outbox_slot WHERE slot_name ="
-+ " 'outbox';");
+            err.println(
+                    "The slot 'outbox' stays in your database and retains WAL until a connector reads it. To remove it:"
+                            + " SELECT pg_drop_replication_slot('outbox'); DELETE FROM public.outbox_slot WHERE slot_name ="
+                            + " 'outbox';");
             err.flush();
         }
     }

@@ -26,8 +26,9 @@ public final class ConnectorStart {
      */
     public void by(Runnable cause, Duration atMost) {
         if (!isSeenBy(cause, atMost)) {
-            throw new StackException(("Connector %s is RUNNING but has delivered nothing for %d s. Check the worker's log.")
-                    .formatted(name, atMost.toSeconds()));
+            throw new StackException(
+                    ("Connector %s is RUNNING but has delivered nothing for %d s. Check the worker's log.")
+                            .formatted(name, atMost.toSeconds()));
         }
     }
 

@@ -31,9 +31,8 @@ final class GivenPostgres {
             walLevel = result.getString(1);
             ofRelay = new CatalogReader(connection).isOfRelay(TableId.parse("outbox"));
         } catch (SQLException e) {
-            String hint = address.password().isEmpty()
-                    ? " No password was given: set it in the URL or in PGPASSWORD."
-                    : "";
+            String hint =
+                    address.password().isEmpty() ? " No password was given: set it in the URL or in PGPASSWORD." : "";
             if (e.getCause() instanceof UnknownHostException) {
                 hint = " The host " + address.host() + " cannot be resolved.";
             }
@@ -41,10 +40,11 @@ final class GivenPostgres {
                     "PostgreSQL cannot be reached at %s: %s%s".formatted(address, firstLine(e), hint), e);
         }
         if (ofRelay) {
-            throw new StackException(("The polling relay publishes public.outbox in %s, so a connector must not also read it. Pass"
-+ " --bootstrap-servers to run the demo against the relay's Kafka, or see"
-+ " docs/how-to/hand-over-between-polling-and-cdc.md to switch to the connector.")
-                    .formatted(address));
+            throw new StackException(
+                    ("The polling relay publishes public.outbox in %s, so a connector must not also read it. Pass"
+                                    + " --bootstrap-servers to run the demo against the relay's Kafka, or see"
+                                    + " docs/how-to/hand-over-between-polling-and-cdc.md to switch to the connector.")
+                            .formatted(address));
         }
         if (!walLevel.equals("logical")) {
             throw new StackException(("PostgreSQL at %s has wal_level = %s, logical is needed. "
@@ -67,8 +67,8 @@ final class GivenPostgres {
                 if (found.next()) {
                     throw new StackException(
                             ("The slot '%s' already exists in %s. Its pending events would go to this command's temporary Kafka,"
-+ " and your connector would never see them. Use a database without a pipeline, or pass --take-slot if"
-+ " you do not need them.")
+                                            + " and your connector would never see them. Use a database without a pipeline, or pass --take-slot if"
+                                            + " you do not need them.")
                                     .formatted(slot, address));
                 }
             }

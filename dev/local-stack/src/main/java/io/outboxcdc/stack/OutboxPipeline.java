@@ -157,8 +157,9 @@ public final class OutboxPipeline implements AutoCloseable {
         Set<Code> codes = EnumSet.noneOf(Code.class);
         findings.forEach(finding -> codes.add(finding.code()));
         if (codes.containsAll(NOTHING_APPLIED)) {
-            return "The database " + place + " has no table public.outbox, no publication and no slot 'outbox'. Apply the scripts as described in"
-+ " sql/README.md, or pass --apply-sql.";
+            return "The database " + place
+                    + " has no table public.outbox, no publication and no slot 'outbox'. Apply the scripts as described in"
+                    + " sql/README.md, or pass --apply-sql.";
         }
         return "The database " + place + " is not ready for the connector:\n"
                 + findings.stream().map(finding -> "  " + finding).collect(Collectors.joining("\n"));

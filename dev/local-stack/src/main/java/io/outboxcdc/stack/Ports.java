@@ -38,8 +38,8 @@ record Ports(int postgres, List<Integer> kafka, List<Integer> kafkaControllers, 
         check("Kafka", options.kafkaPort(), problems);
         check("Kafka Connect", options.connectPort(), problems);
         if (!problems.isEmpty()) {
-            throw new StackException(
-                    String.join("; ", problems) + ". Stop the process that uses it, choose another port, or omit the option.");
+            throw new StackException(String.join("; ", problems)
+                    + ". Stop the process that uses it, choose another port, or omit the option.");
         }
         Set<Integer> used = new HashSet<>();
         postgres.ifPresent(used::add);

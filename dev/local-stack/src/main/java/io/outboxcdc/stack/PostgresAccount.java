@@ -46,8 +46,9 @@ enum PostgresAccount {
         if (NOBODY.works()) {
             return NOBODY;
         }
-        throw new StackException("PostgreSQL refuses to run as root, and neither 'unshare -U' nor 'setpriv' works here. Run as an"
-+ " ordinary user, or use an existing database with --jdbc-url.");
+        throw new StackException(
+                "PostgreSQL refuses to run as root, and neither 'unshare -U' nor 'setpriv' works here. Run as an"
+                        + " ordinary user, or use an existing database with --jdbc-url.");
     }
 
     private boolean works() {

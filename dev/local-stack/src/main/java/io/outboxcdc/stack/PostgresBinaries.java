@@ -98,9 +98,10 @@ record PostgresBinaries(Path folder) {
         String name = "/postgres-%s-%s.txz".formatted(system, processor);
         InputStream archive = PostgresBinaries.class.getResourceAsStream(name);
         if (archive == null) {
-            throw new StackException(("No PostgreSQL binaries for this platform on the class path: %s not found. Build on this platform, or"
-+ " use an existing database with --jdbc-url.")
-                    .formatted(name));
+            throw new StackException(
+                    ("No PostgreSQL binaries for this platform on the class path: %s not found. Build on this platform, or"
+                                    + " use an existing database with --jdbc-url.")
+                            .formatted(name));
         }
         return archive;
     }

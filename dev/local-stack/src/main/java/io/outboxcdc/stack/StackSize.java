@@ -14,9 +14,8 @@ public record StackSize(int brokers, int workers) {
     /** Refuses a stack without a broker. One without a worker is enough for the polling relay. */
     public StackSize {
         if (brokers < 1 || workers < 0) {
-            throw new StackException(
-                    "A stack needs at least one broker and zero or more workers; got %d and %d."
-                            .formatted(brokers, workers));
+            throw new StackException("A stack needs at least one broker and zero or more workers; got %d and %d."
+                    .formatted(brokers, workers));
         }
     }
 

@@ -160,8 +160,7 @@ public final class AlertEngine {
         return track.gone()
                 .map(since -> "The condition has been clear since " + since.truncatedTo(ChronoUnit.SECONDS) + ".\n"
                         + details.of(track.rule(), track.labels(), true))
-                .orElseGet(() ->
-                        (track.reason().changed() ? "The cause has changed.\n" : "") + track.detail());
+                .orElseGet(() -> (track.reason().changed() ? "The cause has changed.\n" : "") + track.detail());
     }
 
     /** Nobody knows that it is well again, and what was found last stands. */

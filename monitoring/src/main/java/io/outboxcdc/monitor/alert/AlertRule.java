@@ -27,7 +27,11 @@ import static io.outboxcdc.monitor.alert.Severity.WARNING;
 public enum AlertRule {
     SLOT_MISSING(PAGE, state(SlotState.MISSING), Hold.NONE, "The slot does not exist"),
     SLOT_LOST(PAGE, state(SlotState.LOST), Hold.NONE, "The slot has been invalidated"),
-    OFFSET_GAP(PAGE, above(Metric.OFFSET_GAP_BYTES, 0), Hold.NONE, "Events between the stored offset and the slot were skipped"),
+    OFFSET_GAP(
+            PAGE,
+            above(Metric.OFFSET_GAP_BYTES, 0),
+            Hold.NONE,
+            "Events between the stored offset and the slot were skipped"),
     OFFSET_AHEAD(
             PAGE,
             above(Metric.OFFSET_AHEAD_BYTES, 0)
@@ -35,8 +39,7 @@ public enum AlertRule {
                     .or(is(Metric.SERVER_CHANGED, 1)),
             Hold.NONE,
             "The stored offset is ahead of what the connector has read from this server"),
-    PUBLICATION_BROKEN(
-            PAGE, is(Metric.PUBLICATION_INTACT, 0), Hold.NONE, "Outbox rows do not reach the connector"),
+    PUBLICATION_BROKEN(PAGE, is(Metric.PUBLICATION_INTACT, 0), Hold.NONE, "Outbox rows do not reach the connector"),
     SLOT_UNRESERVED(
             PAGE,
             state(SlotState.UNRESERVED).or(state(SlotState.PUBLICATION_BROKEN).and(below(Metric.SAFE_WAL_BYTES, 1))),
@@ -59,13 +62,17 @@ public enum AlertRule {
             Hold.TWO_SAMPLES,
             "The WAL disk will be full within 45 minutes"),
     DISK_NEARLY_FULL(
-            PAGE,
-            below(Metric.DISK_ROOM_RATIO, 0.05),
-            Hold.MINUTE,
-            "The WAL disk has less than 5% free space"),
+            PAGE, below(Metric.DISK_ROOM_RATIO, 0.05), Hold.MINUTE, "The WAL disk has less than 5% free space"),
     SLOT_LOST_IN_HOURS(
-            WARNING, below(Metric.LOST_ETA_SECONDS, 14_400), Hold.MINUTE, "The slot will be invalidated within four hours"),
-    SLOT_LOST_SOON(PAGE, below(Metric.LOST_ETA_SECONDS, 3_600), Hold.TWO_SAMPLES, "The slot will be invalidated within an hour"),
+            WARNING,
+            below(Metric.LOST_ETA_SECONDS, 14_400),
+            Hold.MINUTE,
+            "The slot will be invalidated within four hours"),
+    SLOT_LOST_SOON(
+            PAGE,
+            below(Metric.LOST_ETA_SECONDS, 3_600),
+            Hold.TWO_SAMPLES,
+            "The slot will be invalidated within an hour"),
     RETAINED_MUCH(
             WARNING,
             above(Metric.RETAINED_RATIO, 0.25).or(above(Metric.RETAINED_BYTES, 10e9)),
@@ -95,12 +102,11 @@ public enum AlertRule {
     STALLED_DOWNSTREAM(
             WARNING, state(SlotState.STALLED_DOWNSTREAM), Hold.MINUTE, "The connector is connected but stalled"),
     STALLED_DOWNSTREAM_LONG(
-            PAGE,
-            state(SlotState.STALLED_DOWNSTREAM),
-            Hold.MINUTES_10,
-            "The connector remains stalled"),
-    HUNG_CLIENT(WARNING, state(SlotState.HUNG_CLIENT), Hold.NONE, "The replication client is connected but unresponsive"),
-    BLOCKED_BY_STANDBY(PAGE, state(SlotState.BLOCKED_BY_STANDBY), Hold.MINUTE, "The connector is waiting for a standby"),
+            PAGE, state(SlotState.STALLED_DOWNSTREAM), Hold.MINUTES_10, "The connector remains stalled"),
+    HUNG_CLIENT(
+            WARNING, state(SlotState.HUNG_CLIENT), Hold.NONE, "The replication client is connected but unresponsive"),
+    BLOCKED_BY_STANDBY(
+            PAGE, state(SlotState.BLOCKED_BY_STANDBY), Hold.MINUTE, "The connector is waiting for a standby"),
     HELD_BY_TRANSACTION(
             WARNING,
             state(SlotState.HELD_BY_TRANSACTION)
@@ -138,12 +144,10 @@ public enum AlertRule {
             above(Metric.CONNECTOR_FAILED_TASKS, 0).and(atLeast(Metric.CONNECTOR_RESTARTS_RECENTLY, 3)),
             Hold.NONE,
             "A task is failing repeatedly"),
-    READER_MISSING(
-            PAGE, is(Metric.READER_MISSING, 1), Hold.MINUTES_2, "The task is RUNNING but its slot is inactive"),
+    READER_MISSING(PAGE, is(Metric.READER_MISSING, 1), Hold.MINUTES_2, "The task is RUNNING but its slot is inactive"),
     FAILOVER_NOT_READY(WARNING, is(Metric.FAILOVER_READY, 0), Hold.MINUTES_5, "The slot would not survive a failover"),
     DEAD_LETTERS(WARNING, above(Metric.DEAD_LETTERS_RECENTLY, 0), Hold.NONE, "Rows went to the dead-letter topic"),
-    DEAD_LETTERS_MANY(
-            PAGE, above(Metric.DEAD_LETTERS_RECENTLY, 100), Hold.NONE, "The dead-letter rate is high"),
+    DEAD_LETTERS_MANY(PAGE, above(Metric.DEAD_LETTERS_RECENTLY, 100), Hold.NONE, "The dead-letter rate is high"),
     PARTITIONS_SHORT(
             WARNING,
             below(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO, 0.7),

@@ -9,7 +9,11 @@ import java.util.regex.Pattern;
 /** Every option of the configuration file. A part in angle brackets stands for a name that another option lists. */
 enum Option {
     SAMPLE_INTERVAL("sample.interval", Kind.DURATION, "5s", "Interval between samples."),
-    HTTP_ADDRESS("http.address", Kind.TEXT, "127.0.0.1", "Listen address for the page and metrics; 0.0.0.0 for all interfaces."),
+    HTTP_ADDRESS(
+            "http.address",
+            Kind.TEXT,
+            "127.0.0.1",
+            "Listen address for the page and metrics; 0.0.0.0 for all interfaces."),
     HTTP_PORT("http.port", Kind.NUMBER, "8090", "Listen port; 0 picks a free one."),
     STATE_FILE("state.file", Kind.TEXT, "slot-monitor.state", "File that holds the monitor's state across restarts."),
 
@@ -23,33 +27,26 @@ enum Option {
             null,
             "Expected replication slots, or none with the polling relay."),
     DATABASE_WAL_PATH(
-            "database.<database>.wal.path",
-            Kind.TEXT,
-            "",
-            "A directory on the WAL volume, if it is mounted locally."),
-    DATABASE_WAL_VOLUME(
-            "database.<database>.wal.volume",
-            Kind.SIZE,
-            "",
-            "Size of a remote, dedicated WAL volume."),
+            "database.<database>.wal.path", Kind.TEXT, "", "A directory on the WAL volume, if it is mounted locally."),
+    DATABASE_WAL_VOLUME("database.<database>.wal.volume", Kind.SIZE, "", "Size of a remote, dedicated WAL volume."),
     DATABASE_IDENTIFIER(
             "database.<database>.system.identifier",
             Kind.TEXT,
             "",
             "Expected system identifier (pg_control_system); defaults to the first one seen. To acknowledge a"
-+ " server change, set it or register the slot on the new server."),
+                    + " server change, set it or register the slot on the new server."),
     DATABASE_STANDBYS(
             "database.<database>.standby.jdbc.urls",
             Kind.TEXT,
             "",
             "Space-separated URLs of standbys that must synchronize the slots. They use the same user and"
-+ " password."),
+                    + " password."),
     UPKEEP_USER(
             "database.<database>.upkeep.user",
             Kind.TEXT,
             "",
             "Enables maintenance, run as this user. It must be a member of outbox_owner, and of inbox_owner for"
-+ " inbox retention."),
+                    + " inbox retention."),
     UPKEEP_PASSWORD("database.<database>.upkeep.password", Kind.SECRET, "", "Password of the maintenance user."),
     UPKEEP_INTERVAL("database.<database>.upkeep.interval", Kind.DURATION, "1min", "Delay between maintenance runs."),
     UPKEEP_TABLES(
@@ -75,7 +72,11 @@ enum Option {
             "outbox",
             "Publication, if the connector configuration is unavailable."),
     SLOT_TABLE("database.<database>.slot.<slot>.table", Kind.TEXT, "public.outbox", "The outbox, as schema.table."),
-    SLOT_CONNECTOR("database.<database>.slot.<slot>.connector", Kind.TEXT, "", "The connector that reads the slot, as cluster/connector."),
+    SLOT_CONNECTOR(
+            "database.<database>.slot.<slot>.connector",
+            Kind.TEXT,
+            "",
+            "The connector that reads the slot, as cluster/connector."),
     SLOT_FAILOVER(
             "database.<database>.slot.<slot>.failover.required",
             Kind.SWITCH,
@@ -97,18 +98,22 @@ enum Option {
             "",
             "Comma-separated consumer groups whose lag is measured. Requires the Kafka properties."),
 
-    STALLED_AFTER("state.stalled.after", Kind.DURATION, "30s", "Time without confirmed progress before a connected client counts as stalled."),
+    STALLED_AFTER(
+            "state.stalled.after",
+            Kind.DURATION,
+            "30s",
+            "Time without confirmed progress before a connected client counts as stalled."),
     CATCHING_UP_LAG("state.catching.up.lag", Kind.DURATION, "15s", "Lag at which a slot is CATCHING_UP."),
     HELD_BYTES(
-            "state.held.by.transaction.size",
-            Kind.SIZE,
-            "64MB",
-            "Confirmed WAL that an open transaction may retain."),
+            "state.held.by.transaction.size", Kind.SIZE, "64MB", "Confirmed WAL that an open transaction may retain."),
     WRITER_AGE("state.writer.age", Kind.DURATION, "60s", "Age at which a write transaction is reported as a cause."),
     UNSENT_BYTES("state.unsent.size", Kind.SIZE, "16MB", "Unsent WAL above which a slot can be in BACKPRESSURE."),
 
     ALERT_RESOLVE_AFTER(
-            "alert.resolve.after", Kind.DURATION, "1min", "How long a condition must be clear before its alert resolves."),
+            "alert.resolve.after",
+            Kind.DURATION,
+            "1min",
+            "How long a condition must be clear before its alert resolves."),
     ALERT_WEBHOOK("alert.webhook.url", Kind.SECRET, "", "Webhook that receives alerts as JSON."),
     ALERT_ALERTMANAGER("alert.alertmanager.url", Kind.TEXT, "", "Alertmanager (API v2) that receives alerts."),
     ALERT_RUNBOOKS(
@@ -116,7 +121,7 @@ enum Option {
             Kind.TEXT,
             "",
             "Runbook URL for links in alerts. Defaults to the monitor's own address, which recipients may be"
-+ " unable to reach."),
+                    + " unable to reach."),
     ALERT_FOR(
             "alert.<rule>.for",
             Kind.DURATION,
@@ -129,7 +134,7 @@ enum Option {
             Kind.SWITCH,
             "on",
             "Restart FAILED tasks with backoff, RUNNING tasks disconnected from their slot for a minute, and"
-+ " stalled tasks within 45 minutes of slot loss or a full disk."),
+                    + " stalled tasks within 45 minutes of slot loss or a full disk."),
     ACTION_HEARTBEAT(
             "action.heartbeat",
             Kind.SWITCH,

@@ -87,7 +87,7 @@ final class ConnectorWords {
         }
         if (sample.beingDecoded()) {
             return "the server is decoding a large transaction or old WAL, and nothing can be confirmed until it"
-+ " finishes";
+                    + " finishes";
         }
         if (connector.isPresent() && connector.get().offset().reason().isPresent()) {
             return "Kafka Connect does not return the stored offset ("
@@ -102,7 +102,7 @@ final class ConnectorWords {
         }
         return sample.heartbeatsArrive()
                 ? "its heartbeats reach Kafka, but its position does not advance: either heartbeat.action.query fails,"
-+ " or an event topic rejects writes"
+                        + " or an event topic rejects writes"
                 : "the changes it received have not reached Kafka";
     }
 
@@ -122,7 +122,9 @@ final class ConnectorWords {
     /** What to do about it. */
     static String nameTheSame(Observation sample) {
         ExpectedSlot expected = sample.expected();
-        return "Set slot.name of the connector to " + expected.slot() + ", or configure the slot's connector (database." + expected.database() + ".slot." + expected.slot() + ".connector) or the slot to monitor (database." + expected.database() + ".slots).";
+        return "Set slot.name of the connector to " + expected.slot() + ", or configure the slot's connector (database."
+                + expected.database() + ".slot." + expected.slot() + ".connector) or the slot to monitor (database."
+                + expected.database() + ".slots).";
     }
 
     static String name(Observation sample) {

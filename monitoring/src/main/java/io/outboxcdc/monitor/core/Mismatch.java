@@ -62,7 +62,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
             return "The server was promoted or restored at position " + from
                     + ", and the connector had already reached " + to
                     + " on the old timeline: events committed between the two are skipped, and Kafka may have events that"
-+ " this server lacks.";
+                    + " this server lacks.";
         }
 
         private boolean isNews(Instant now) {

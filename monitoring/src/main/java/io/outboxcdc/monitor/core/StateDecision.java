@@ -75,7 +75,7 @@ public final class StateDecision {
                     "there is no logical slot " + sample.expected().slot() + " in this database"
                             + (server.inRecovery() ? ", which is a standby" : ""),
                     "Stop the connector and delete its offsets; it must not start before the slot exists. Recreate the"
-+ " slot and replay the events: " + sendAgain(sample));
+                            + " slot and replay the events: " + sendAgain(sample));
         }
         Found found = new Found(server, slot.get());
         return questions.stream()
@@ -111,7 +111,8 @@ public final class StateDecision {
             return finding(
                     SlotState.OFFSET_AHEAD,
                     sample.serverChange().get(),
-                    next + " If it is, follow the restore procedure: the alert resolves when a slot is registered on it.");
+                    next
+                            + " If it is, follow the restore procedure: the alert resolves when a slot is registered on it.");
         }
         return sample.mismatch()
                 .ahead()
@@ -148,10 +149,11 @@ public final class StateDecision {
         return new StateFinding(
                 SlotState.OFFSET_GAP,
                 "the slot was dropped and recreated at " + gap.slot()
-                        + ", but the connector had only reached " + gap.offset() + ": events in " + Words.bytes(gap.bytes())
+                        + ", but the connector had only reached " + gap.offset() + ": events in "
+                        + Words.bytes(gap.bytes())
                         + " of WAL are not delivered, unless they were replayed",
                 "If outboxctl slot recreate is replaying them, or just did, this resolves by itself. Otherwise stop"
-+ " the connector, delete its offsets, and replay the events: " + sendAgain(sample)
+                        + " the connector, delete its offsets, and replay the events: " + sendAgain(sample)
                         + " After a manual replay, register the slot: DELETE FROM outbox_slot WHERE slot_name = '"
                         + sample.expected().slot() + "', then apply 50_grants.sql.");
     }
@@ -173,13 +175,13 @@ public final class StateDecision {
                         + ConnectorWords.name(sample) + " has stored: " + Words.bytes(gap.bytes())
                         + " of WAL will never be delivered" + asLastSeen(sample),
                 "Do not restart the connector: it would skip these events. Stop it, delete its offsets, and replay"
-+ " the events: " + sendAgain(sample));
+                        + " the events: " + sendAgain(sample));
     }
 
     /** A slot that was moved or dropped says nothing of what was delivered before. */
     private static String sendAgain(Observation sample) {
         return "outboxctl slot recreate --send-again-since TIME, where TIME is that of the last event known to be in"
-+ " Kafka minus your longest transaction"
+                + " Kafka minus your longest transaction"
                 + sample.memory()
                         .lastActive()
                         .filter(last ->
@@ -349,8 +351,8 @@ public final class StateDecision {
         }
         return finding(
                 SlotState.HELD_BY_TRANSACTION,
-                "the connector is up to date; " + Words.bytes(found.slot.heldBeforeConfirmBytes()) + " of WAL are held by "
-                        + oldest.get().describe(),
+                "the connector is up to date; " + Words.bytes(found.slot.heldBeforeConfirmBytes())
+                        + " of WAL are held by " + oldest.get().describe(),
                 oldest.get().remedy() + " The connector is not the cause.");
     }
 

@@ -31,8 +31,7 @@ public enum Metric {
     OWES_EVENTS(Of.SLOT, "1 while a replay is pending in outbox_slot, which suspends retention"),
     SERVER_CHANGED(Of.SLOT, "1 if the system identifier is not the expected one"),
     PUBLICATION_INTACT(Of.SLOT, "0 if the publication omits outbox rows"),
-    CATALOG_XMIN_AGE_TRANSACTIONS(
-            Of.SLOT, "Age of the slot's catalog_xmin; 0 if the slot is lost"),
+    CATALOG_XMIN_AGE_TRANSACTIONS(Of.SLOT, "Age of the slot's catalog_xmin; 0 if the slot is lost"),
     SPILLED_RECENTLY_BYTES(Of.SLOT, "Data spilled to disk by logical decoding in the last ten minutes"),
     SPILL_ON_DISK_BYTES(Of.SLOT, "Current size of spill files; PostgreSQL 15 and later"),
     FAILOVER_READY(Of.SLOT, "0 if failover is required and the slot would not survive it"),
@@ -43,37 +42,31 @@ public enum Metric {
     OUTBOX_ROWS(Of.SLOT, "Estimated rows in the outbox"),
     OUTBOX_BYTES(Of.SLOT, "Size of the outbox with its indexes"),
     OUTBOX_PARTITIONS(Of.SLOT, "Partitions of the outbox"),
-    OUTBOX_PARTITIONS_AHEAD_SECONDS(
-            Of.SLOT, "Time until the last partition ends; +Inf without time partitioning"),
+    OUTBOX_PARTITIONS_AHEAD_SECONDS(Of.SLOT, "Time until the last partition ends; +Inf without time partitioning"),
     OUTBOX_PARTITIONS_AHEAD_RATIO(
-            Of.SLOT,
-            "Remaining partition time as a fraction of make_ahead; at least 1 normally, 0 when inserts fail"),
+            Of.SLOT, "Remaining partition time as a fraction of make_ahead; at least 1 normally, 0 when inserts fail"),
 
     DATABASE_UP(Of.DATABASE, "Whether the database is reachable"),
     WAL_BYTES(Of.DATABASE, "Size of the WAL on disk"),
     WAL_HELD_BYTES(Of.DATABASE, "Most WAL retained by any slot or the archiver"),
-    WAL_HELD_BY_OTHERS_BYTES(
+    WAL_HELD_BY_OTHERS_BYTES(Of.DATABASE, "Most WAL retained by an unmonitored slot or the archiver"),
+    WAL_HELD_BY_OTHERS_RATIO(
             Of.DATABASE,
-            "Most WAL retained by an unmonitored slot or the archiver"),
-    WAL_HELD_BY_OTHERS_RATIO(Of.DATABASE, "Most WAL retained by an unmonitored slot or the archiver, as a fraction of the WAL volume; 0 if"
-+ " unknown"),
+            "Most WAL retained by an unmonitored slot or the archiver, as a fraction of the WAL volume; 0 if"
+                    + " unknown"),
     ARCHIVE_READY_SEGMENTS(Of.DATABASE, "WAL segments waiting to be archived"),
     ARCHIVER_FAILING(Of.DATABASE, "Whether the last archive attempt failed"),
     DISK_KNOWN(Of.DATABASE, "Whether the size of the WAL volume is known"),
     DISK_FREE_BYTES(Of.DATABASE, "Free space on the WAL volume; 0 if unknown"),
-    DISK_ROOM_RATIO(
-            Of.DATABASE,
-            "Fraction of the WAL volume that is free or recyclable; 1 if unknown"),
+    DISK_ROOM_RATIO(Of.DATABASE, "Fraction of the WAL volume that is free or recyclable; 1 if unknown"),
     DISK_FULL_ETA_SECONDS(Of.DATABASE, "Estimated time until the WAL volume is full"),
     OLDEST_WRITER_AGE_SECONDS(Of.DATABASE, "Age of the oldest open write transaction"),
     OLDEST_PREPARED_AGE_SECONDS(Of.DATABASE, "Age of the oldest prepared transaction"),
     PREFLIGHT_FINDINGS(Of.DATABASE, "Number of configuration findings"),
 
-    RELAY_BACKLOG_KNOWN(
-            Of.DATABASE, "Whether the relay backlog could be read; only with the polling relay"),
+    RELAY_BACKLOG_KNOWN(Of.DATABASE, "Whether the relay backlog could be read; only with the polling relay"),
     RELAY_WAITING_EVENTS(Of.DATABASE, "Events waiting for the polling relay; estimated for a large backlog"),
-    RELAY_OLDEST_EVENT_SECONDS(
-            Of.DATABASE, "Age of the oldest event waiting for the polling relay; 0 if none"),
+    RELAY_OLDEST_EVENT_SECONDS(Of.DATABASE, "Age of the oldest event waiting for the polling relay; 0 if none"),
     RELAY_INSTANCES(Of.DATABASE, "Running polling relay instances"),
 
     UPKEEP_ROUNDS(Kind.COUNTER, Of.UPKEEP, "Maintenance runs; only if the monitor runs maintenance"),
@@ -84,17 +77,12 @@ public enum Metric {
     CONNECTOR_RUNNING(Of.CONNECTOR, "Whether the connector is RUNNING"),
     CONNECTOR_FAILED_TASKS(Of.CONNECTOR, "Tasks in state FAILED"),
     CONNECTOR_RUNNING_TASKS(Of.CONNECTOR, "Tasks in state RUNNING"),
-    CONNECTOR_RESTARTS(
-            Kind.COUNTER,
-            Of.CONNECTOR,
-            "Restarts requested by the monitor and accepted by Kafka Connect"),
+    CONNECTOR_RESTARTS(Kind.COUNTER, Of.CONNECTOR, "Restarts requested by the monitor and accepted by Kafka Connect"),
     CONNECTOR_RESTARTS_RECENTLY(
             Of.CONNECTOR,
             "Restarts by the monitor in the last 15 minutes, including those skipped for non-retriable failures"),
 
-    CONSUMER_LAG_RECORDS(
-            Of.GROUP,
-            "Consumer group lag on the topic; up to 1 per partition when caught up"),
+    CONSUMER_LAG_RECORDS(Of.GROUP, "Consumer group lag on the topic; up to 1 per partition when caught up"),
 
     ACTIONS(Kind.COUNTER, Of.ACTION, "Actions attempted by the monitor"),
     SAMPLES(Kind.COUNTER, Of.MONITOR, "Samples taken"),

@@ -53,8 +53,9 @@ final class KeptConnection implements AutoCloseable {
                     ConnectionFailure.why(e) + (e.getSQLState() == null ? "" : " (SQLSTATE " + e.getSQLState() + ")");
             lastFailure = lastFailure.lines().findFirst().orElse(lastFailure);
             if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
-                lastFailure += "; the monitor's user needs pg_monitor and the privileges that sql/50_grants.sql grants to"
-+ " outbox_monitor";
+                lastFailure +=
+                        "; the monitor's user needs pg_monitor and the privileges that sql/50_grants.sql grants to"
+                                + " outbox_monitor";
             }
             if (e.getSQLState() != null && e.getSQLState().startsWith(LOGIN_REFUSED)) {
                 lastFailure += "; check the monitor's user and password, and pg_hba.conf";

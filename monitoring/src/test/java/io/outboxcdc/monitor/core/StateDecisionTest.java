@@ -251,7 +251,9 @@ class StateDecisionTest {
                 .containsSubsequence("Stop the connector", "30_publication.sql", "start the connector")
                 .contains("After that: Get the connector running");
         assertThat(ending.cause()).contains("the next checkpoint may drop it", "connector main/outbox is STOPPED");
-        assertThat(ending.next()).startsWith("Raise max_slot_wal_keep_size now").endsWith("Then get the connector running.");
+        assertThat(ending.next())
+                .startsWith("Raise max_slot_wal_keep_size now")
+                .endsWith("Then get the connector running.");
     }
 
     @Test

@@ -27,7 +27,10 @@ public final class ConnectClient {
     private final ConnectHttp http;
     private final Duration timeout;
 
-    /** The timeout is for each request; requests that meet a rebalance are retried for 60 % of it */
+    /**
+     * The timeout applies to each request. During a rebalance, requests are retried for 60% of it. Below ten seconds they are not:
+     * such a caller polls, and must not block.
+     */
     public ConnectClient(URI url, Optional<String> user, Optional<String> password, Duration timeout) {
         this.http = new ConnectHttp(url, user.map(name -> name + ":" + password.orElse("")));
         this.timeout = timeout;

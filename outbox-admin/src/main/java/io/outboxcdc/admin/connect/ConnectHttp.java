@@ -103,7 +103,7 @@ final class ConnectHttp {
                         && !response.body().contains("already exists"))
                 .abortOn(Exception.class)
                 .withBackoff(100, 2_000, ChronoUnit.MILLIS)
-                .withMaxRetries(-1)
+                .withMaxRetries(timeout.toSeconds() < 10 ? 0 : -1)
                 .withMaxDuration(Duration.ofMillis(Math.max(200, timeout.toMillis() * 3 / 5)))
                 .build();
     }

@@ -25,7 +25,7 @@ public enum RelayOption {
             "outbox_relay",
             new NonEmptyString(),
             "The role created by sql/65_polling.sql. Other roles are subject to row validation and cannot mark"
-+ " invalid rows as published."),
+                    + " invalid rows as published."),
     JDBC_PASSWORD("jdbc.password", ConfigDef.Type.PASSWORD, "", null, "Password of that role."),
     TABLE(
             "table",
@@ -39,14 +39,14 @@ public enum RelayOption {
             List.of("id", "aggregate_type", "aggregate_id", "event_type", "payload", "headers"),
             null,
             "Comma-separated columns passed to the router. Match the connector's publication to get identical"
-+ " dead letters."),
+                    + " dead letters."),
     NAME(
             "relay.name",
             ConfigDef.Type.STRING,
             "outbox",
             new NonEmptyString(),
             "Prefix of transactional ids and groups: <name>-relay-<shard>. Shared by all instances for one"
-+ " outbox, and unique to it."),
+                    + " outbox, and unique to it."),
     SOURCE_NAME(
             "source.name",
             ConfigDef.Type.STRING,
@@ -65,14 +65,14 @@ public enum RelayOption {
             true,
             null,
             "Create missing topics with broker defaults. The dead-letter topic gets one partition and unlimited"
-+ " retention."),
+                    + " retention."),
     BATCH_ROWS(
             "batch.max.rows",
             ConfigDef.Type.INT,
             500,
             Range.between(1, 2_000),
             "Maximum events per transaction. Batches shrink if their offset metadata would exceed 4096"
-+ " characters."),
+                    + " characters."),
     BATCH_BYTES(
             "batch.max.bytes",
             ConfigDef.Type.LONG,
@@ -116,8 +116,7 @@ public enum RelayOption {
             60_000L,
             Range.atLeast(100),
             "Interval between retention runs."),
-    CLEANUP_ROWS(
-            "cleanup.batch.rows", ConfigDef.Type.INT, 5_000, Range.atLeast(1), "Rows deleted per transaction."),
+    CLEANUP_ROWS("cleanup.batch.rows", ConfigDef.Type.INT, 5_000, Range.atLeast(1), "Rows deleted per transaction."),
     HTTP_ADDRESS(
             "http.address",
             ConfigDef.Type.STRING,
