@@ -17,7 +17,7 @@ tests:
               connector: outbox
               task: "0"
             exp_annotations:
-              summary: "Kafka has refused records of the connector (connector outbox)"
+              summary: "Kafka rejected records from the connector (connector outbox)"
               runbook_url: docs/how-to/watch-the-connect-worker.md#outboxrecordsrefused
   - name: OutboxRecordsRefused does not fire for ever on one old error, nor on a task that began anew
     interval: 1m
@@ -56,7 +56,7 @@ tests:
               connector: outbox
               task: "0"
             exp_annotations:
-              summary: "Kafka Connect has dropped records for good (connector outbox)"
+              summary: "Kafka Connect permanently dropped records (connector outbox)"
               runbook_url: docs/how-to/watch-the-connect-worker.md#outboxrecordsskipped
   - name: OutboxRecordsSkipped does not fire on rows that the router made dead letters or dropped by rule
     interval: 1m
@@ -94,7 +94,7 @@ tests:
               connector: outbox
               status: paused
             exp_annotations:
-              summary: "The connector does not run (connector outbox, status paused)"
+              summary: "The connector is not running (connector outbox, status paused)"
               runbook_url: docs/how-to/watch-the-connect-worker.md#outboxconnectornotrunning
   - name: OutboxConnectorNotRunning does not fire while a connector moves to another worker
     interval: 1m

@@ -44,7 +44,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The slot can never be read again (database shop, slot outbox)"
+              summary: "The slot has been invalidated (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotlost
   - name: OutboxSlotLost does not fire on the look-alike
     interval: 1m
@@ -71,7 +71,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "Rows between offset and slot are never delivered (database shop, slot outbox)"
+              summary: "Events between the stored offset and the slot were skipped (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxoffsetgap
   - name: OutboxOffsetGap does not fire on the look-alike
     interval: 1m
@@ -98,7 +98,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The connector's offset lies beyond what it has read here (database shop, slot outbox)"
+              summary: "The stored offset is ahead of what the connector has read from this server (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxoffsetahead
   - name: OutboxOffsetAhead fires after a promotion that lost WAL
     interval: 1m
@@ -118,7 +118,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The connector's offset lies beyond what it has read here (database shop, slot outbox)"
+              summary: "The stored offset is ahead of what the connector has read from this server (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxoffsetahead
   - name: OutboxOffsetAhead does not fire on the look-alike
     interval: 1m
@@ -147,7 +147,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "Rows of the outbox do not reach the connector (database shop, slot outbox)"
+              summary: "Outbox rows do not reach the connector (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxpublicationbroken
   - name: OutboxPublicationBroken does not fire on the look-alike
     interval: 1m
@@ -172,7 +172,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The next checkpoint may make the slot lost (database shop, slot outbox)"
+              summary: "The next checkpoint may invalidate the slot (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotunreserved
   - name: OutboxSlotUnreserved does not fire on the look-alike
     interval: 1m
@@ -198,7 +198,7 @@ tests:
               severity: warning
               database: shop
             exp_annotations:
-              summary: "The WAL's disk is full within a day (database shop)"
+              summary: "The WAL disk will be full within a day (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinaday
   - name: OutboxDiskFullInADay does not fire on the look-alike
     interval: 1m
@@ -222,7 +222,7 @@ tests:
               severity: page
               database: shop
             exp_annotations:
-              summary: "The WAL's disk is full within four hours (database shop)"
+              summary: "The WAL disk will be full within four hours (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinhours
   - name: OutboxDiskFullInHours does not fire on the look-alike
     interval: 1m
@@ -246,7 +246,7 @@ tests:
               severity: page
               database: shop
             exp_annotations:
-              summary: "The WAL's disk is full within 45 minutes (database shop)"
+              summary: "The WAL disk will be full within 45 minutes (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinminutes
   - name: OutboxDiskFullInMinutes does not fire on the look-alike
     interval: 1m
@@ -273,7 +273,7 @@ tests:
               database: shop
               job: monitor
             exp_annotations:
-              summary: "The WAL's disk is full within 45 minutes (database shop)"
+              summary: "The WAL disk will be full within 45 minutes (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinminutes
       - eval_time: 30m
         alertname: OutboxDiskFullInMinutes
@@ -291,7 +291,7 @@ tests:
               severity: page
               database: shop
             exp_annotations:
-              summary: "The WAL's disk has less than a twentieth of its room left (database shop)"
+              summary: "The WAL disk has less than 5% free space (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdisknearlyfull
   - name: OutboxDiskNearlyFull does not fire on the look-alike
     interval: 1m
@@ -316,7 +316,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The slot is lost within four hours (database shop, slot outbox)"
+              summary: "The slot will be invalidated within four hours (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotlostinhours
   - name: OutboxSlotLostInHours does not fire on the look-alike
     interval: 1m
@@ -341,7 +341,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The slot is lost within an hour (database shop, slot outbox)"
+              summary: "The slot will be invalidated within an hour (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotlostsoon
   - name: OutboxSlotLostSoon does not fire on the look-alike
     interval: 1m
@@ -368,7 +368,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The slot holds much WAL (database shop, slot outbox)"
+              summary: "The slot's WAL retention is high (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxretainedmuch
   - name: OutboxRetainedMuch does not fire on the look-alike
     interval: 1m
@@ -399,7 +399,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The slot holds too much WAL (database shop, slot outbox)"
+              summary: "The slot's WAL retention is critical (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxretainedtoomuch
   - name: OutboxRetainedTooMuch does not fire on the look-alike
     interval: 1m
@@ -429,7 +429,7 @@ tests:
               severity: warning
               database: shop
             exp_annotations:
-              summary: "Others than the watched slots hold much WAL (database shop)"
+              summary: "WAL retention by other slots or the archiver is high (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxwalheldmuch
   - name: OutboxWalHeldMuch fires on a known disk
     interval: 1m
@@ -446,7 +446,7 @@ tests:
               severity: warning
               database: shop
             exp_annotations:
-              summary: "Others than the watched slots hold much WAL (database shop)"
+              summary: "WAL retention by other slots or the archiver is high (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxwalheldmuch
   - name: OutboxWalHeldMuch does not fire on the look-alike
     interval: 1m
@@ -482,7 +482,7 @@ tests:
               severity: page
               database: shop
             exp_annotations:
-              summary: "Others than the watched slots hold too much WAL (database shop)"
+              summary: "WAL retention by other slots or the archiver is critical (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxwalheldtoomuch
   - name: OutboxWalHeldTooMuch fires on a known disk
     interval: 1m
@@ -499,7 +499,7 @@ tests:
               severity: page
               database: shop
             exp_annotations:
-              summary: "Others than the watched slots hold too much WAL (database shop)"
+              summary: "WAL retention by other slots or the archiver is critical (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxwalheldtoomuch
   - name: OutboxWalHeldTooMuch does not fire on the look-alike
     interval: 1m
@@ -534,7 +534,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "Nobody reads the slot (database shop, slot outbox)"
+              summary: "The slot is inactive (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotinactive
   - name: OutboxSlotInactive does not fire on the look-alike
     interval: 1m
@@ -561,7 +561,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "Nobody reads the slot (database shop, slot outbox)"
+              summary: "The slot is inactive (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotinactive
       - eval_time: 30m
         alertname: OutboxSlotInactive
@@ -580,7 +580,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "Nobody reads the slot, for long (database shop, slot outbox)"
+              summary: "The slot remains inactive (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotinactivelong
   - name: OutboxSlotInactiveLong does not fire on the look-alike
     interval: 1m
@@ -605,7 +605,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The reader answers and confirms nothing (database shop, slot outbox)"
+              summary: "The connector is connected but stalled (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxstalleddownstream
   - name: OutboxStalledDownstream does not fire on the look-alike
     interval: 1m
@@ -632,7 +632,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The reader answers and confirms nothing, for long (database shop, slot outbox)"
+              summary: "The connector remains stalled (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxstalleddownstreamlong
   - name: OutboxStalledDownstreamLong does not fire on the look-alike
     interval: 1m
@@ -657,7 +657,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The reader is connected and does not answer (database shop, slot outbox)"
+              summary: "The replication client is connected but unresponsive (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxhungclient
   - name: OutboxHungClient does not fire on the look-alike
     interval: 1m
@@ -684,7 +684,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "A standby holds the connector back (database shop, slot outbox)"
+              summary: "The connector is waiting for a standby (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxblockedbystandby
   - name: OutboxBlockedByStandby does not fire on the look-alike
     interval: 1m
@@ -713,7 +713,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "An open transaction holds WAL, not the connector (database shop, slot outbox)"
+              summary: "An open transaction is retaining WAL (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxheldbytransaction
   - name: OutboxHeldByTransaction does not fire on the look-alike
     interval: 1m
@@ -792,7 +792,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "Events are late (database shop, slot outbox)"
+              summary: "Delivery lag is high (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxlaghigh
   - name: OutboxLagHigh does not fire on the look-alike
     interval: 1m
@@ -817,7 +817,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "Events are a quarter of an hour late (database shop, slot outbox)"
+              summary: "Delivery lag exceeds 15 minutes (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxlagveryhigh
   - name: OutboxLagVeryHigh does not fire on the look-alike
     interval: 1m
@@ -844,7 +844,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The decoder spills much to disk (database shop, slot outbox)"
+              summary: "Logical decoding is spilling heavily to disk (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxspillstorm
   - name: OutboxSpillStorm does not fire on the look-alike
     interval: 1m
@@ -871,7 +871,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The slot keeps catalog rows from vacuum (database shop, slot outbox)"
+              summary: "The slot is blocking catalog vacuum (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcatalogxminold
   - name: OutboxCatalogXminOld does not fire on the look-alike
     interval: 1m
@@ -896,7 +896,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The slot brings transaction wraparound nearer (database shop, slot outbox)"
+              summary: "The slot risks transaction ID wraparound (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcatalogxminveryold
   - name: OutboxCatalogXminVeryOld does not fire on the look-alike
     interval: 1m
@@ -972,7 +972,7 @@ tests:
               cluster: main
               connector: outbox
             exp_annotations:
-              summary: "A task fails again and again (cluster main, connector outbox)"
+              summary: "A task is failing repeatedly (cluster main, connector outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxtaskfailsagain
   - name: OutboxTaskFailsAgain does not fire on the look-alike
     interval: 1m
@@ -999,7 +999,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "Connect says RUNNING, and the slot has no reader (database shop, slot outbox)"
+              summary: "The task is RUNNING but its slot is inactive (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxreadermissing
   - name: OutboxReaderMissing does not fire on the look-alike
     interval: 1m
@@ -1076,7 +1076,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "Many rows go to the dead-letter topic (database shop, slot outbox)"
+              summary: "The dead-letter rate is high (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdeadlettersmany
   - name: OutboxDeadLettersMany does not fire on the look-alike
     interval: 1m
@@ -1103,7 +1103,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "Partitions of the outbox are not made ahead (database shop, slot outbox)"
+              summary: "Future outbox partitions are not being created (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxpartitionsshort
   - name: OutboxPartitionsShort does not fire on the look-alike, an outbox without partitions and one that upkeep keeps
     interval: 1m
@@ -1130,7 +1130,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "Soon no event can be written, for want of a partition (database shop, slot outbox)"
+              summary: "Inserts will soon fail because the outbox is running out of partitions (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxpartitionsendsoon
   - name: OutboxPartitionsEndSoon does not fire on the look-alike, upkeep that was away for some days
     interval: 1m
@@ -1156,7 +1156,7 @@ tests:
               severity: warning
               database: shop
             exp_annotations:
-              summary: "Events wait for the polling relay (database shop)"
+              summary: "The polling relay is lagging (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrelaylate
   - name: OutboxRelayLate does not fire on the look-alike
     interval: 1m
@@ -1211,7 +1211,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "Events may be missing and were not sent again (database shop, slot outbox)"
+              summary: "Events may be missing and a replay is pending (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxeventsowed
   - name: OutboxEventsOwed does not fire on the look-alike, events that are being sent again
     interval: 1m
@@ -1235,7 +1235,7 @@ tests:
               severity: warning
               database: shop
             exp_annotations:
-              summary: "The upkeep of the outbox fails (database shop)"
+              summary: "Outbox maintenance is failing (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxupkeepfailing
   - name: OutboxUpkeepFailing does not fire on the look-alike, a round that fails now and then
     interval: 1m
@@ -1261,7 +1261,7 @@ tests:
               severity: warning
               database: shop
             exp_annotations:
-              summary: "The archiver fails and holds WAL, not the connector (database shop)"
+              summary: "WAL archiving is failing and retaining WAL (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxarchiverfailing
   - name: OutboxArchiverFailing does not fire on the look-alike
     interval: 1m
@@ -1287,7 +1287,7 @@ tests:
               severity: warning
               database: shop
             exp_annotations:
-              summary: "Settings make a fault worse when it comes (database shop)"
+              summary: "The configuration has risky settings (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxpreflight
   - name: OutboxPreflight does not fire on the look-alike
     interval: 1m
@@ -1335,7 +1335,7 @@ tests:
               severity: page
               cluster: main
             exp_annotations:
-              summary: "Kafka does not answer the monitor (cluster main)"
+              summary: "The monitor cannot reach Kafka (cluster main)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxkafkaunreadable
   - name: OutboxKafkaUnreadable does not fire on the look-alike
     interval: 1m

@@ -27,7 +27,7 @@ public final class ConnectorStart {
     public void by(Runnable cause, Duration atMost) {
         if (!isSeenBy(cause, atMost)) {
             throw new StackException(
-                    ("Connector %s is RUNNING but has delivered nothing for %d s. Check the worker's log.")
+                    "Connector %s is RUNNING but has delivered nothing for %d s. Check the worker's log."
                             .formatted(name, atMost.toSeconds()));
         }
     }
