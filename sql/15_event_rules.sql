@@ -47,6 +47,7 @@ END
 $schema$;
 
 -- Gives internal tables and routines to the owner role, and closes them to roles that ALTER DEFAULT PRIVILEGES names.
+-- A role that only gets SELECT keeps it: pg_dump by a backup role fails on a single unreadable table.
 -- Grants to other roles stay. Each script decides for itself whether PUBLIC may execute a routine.
 CREATE OR REPLACE PROCEDURE public.outbox_adopt(tables text[], routines text[])
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $adopt$
@@ -70,7 +71,7 @@ BEGIN
           AND pg_get_userbyid(grantee) NOT IN ('outbox_owner', 'outbox_cdc', 'outbox_monitor', 'outbox_relay')
           AND grantee IN (SELECT d.grantee FROM pg_default_acl, aclexplode(defaclacl) d
               WHERE defaclobjtype::text = item.kind AND defaclnamespace IN (0, 'public'::regnamespace)
-                AND d.grantee <> defaclrole);
+                AND d.grantee <> defaclrole AND d.privilege_type <> 'SELECT');
         IF revoked IS NOT NULL THEN
             EXECUTE format('REVOKE ALL ON %s FROM %s CASCADE', item.name, revoked);
             RAISE NOTICE 'revoked default privileges on % from %', item.name, revoked;

@@ -197,6 +197,7 @@ BEGIN
             || string_agg(DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, ', ') INTO revocation
     FROM pg_class, aclexplode(relacl)
     WHERE oid IN ('public.inbox'::regclass, 'public.inbox_message'::regclass, counter)
+      AND privilege_type <> 'SELECT'  -- a read-only role may be the one that takes backups
       AND pg_get_userbyid(grantee) NOT IN ('inbox_owner', 'inbox_consumer');
     IF revocation IS NOT NULL AND is_new THEN
         EXECUTE revocation;

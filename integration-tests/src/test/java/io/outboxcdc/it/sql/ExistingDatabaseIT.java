@@ -146,6 +146,19 @@ class ExistingDatabaseIT extends EachPostgresVersion {
         }
     }
 
+    @Test
+    void aBackupRoleKeepsReadingEveryTable() throws SQLException {
+        database.run(
+                "CREATE ROLE backup", "ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT SELECT ON TABLES TO backup");
+
+        database.apply();
+        database.apply();
+
+        assertThat(database.query("""
+                SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind = 'r'
+                    AND NOT has_table_privilege('backup', oid, 'SELECT')""")).isEmpty();
+    }
+
     private void grantEverythingToAnon() throws SQLException {
         database.run(
                 "CREATE ROLE anon",
