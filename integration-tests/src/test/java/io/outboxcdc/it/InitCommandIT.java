@@ -1,6 +1,6 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.cli.deploy.ConnectorFile;
+import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,10 +1,10 @@
 package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.deploy.ConnectorFile;
 import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;

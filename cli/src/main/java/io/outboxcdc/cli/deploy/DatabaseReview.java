@@ -2,8 +2,10 @@ package io.outboxcdc.cli.deploy;
 
 import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.Situation.Reader;
 import io.outboxcdc.cli.slot.Situation.Slot;
@@ -46,7 +48,11 @@ final class DatabaseReview {
     /** @param connector reads the deployed connector and its offset; called after the slot has been read */
     List<Finding> offset(Supplier<Optional<Reader>> connector) {
         try (Connection connection = database.connect()) {
-            SlotDatabase slots = new SlotDatabase(connection, slot);
+            List<TableId> outboxes = new CatalogReader(connection)
+                    .outboxTables(Pipeline.of(settings)).stream()
+                            .map(CatalogTable::id)
+                            .toList();
+            SlotDatabase slots = new SlotDatabase(connection, slot, outboxes);
             Optional<Slot> found = slots.read(Optional.empty()).slot();
             Optional<Reader> reader = connector.get();
             Situation situation = new Situation(slots.read(reader).server(), found, reader);

@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.deploy;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
@@ -32,10 +33,8 @@ import java.util.stream.Collectors;
 @Command(
         name = "deploy",
         description = {
-            "Checks a connector's configuration, shows what it changes, deploys it to Kafka Connect, and returns when the"
-                    + " connector delivers.",
-            "Nothing is deployed as long as something speaks against it; all of that is said at once. A connector that is"
-                    + " there already is changed."
+            "Checks a connector configuration, shows the changes, deploys it to Kafka Connect, and waits for progress.",
+            "All findings are reported together, and any error prevents the deployment. An existing connector is updated."
         })
 public final class DeployCommand implements Callable<Integer> {
 
@@ -66,14 +65,14 @@ public final class DeployCommand implements Callable<Integer> {
     @Option(
             names = "--keep-existing",
             description =
-                    "Leave a connector alone that is there already, and only say how the file differs. One that is"
-                            + " STOPPED with the settings of the file is started: an interrupted deployment leaves it so.")
+                    "Do not update an existing connector; only show the differences. One left STOPPED by an interrupted"
+                            + " deployment is started.")
     private boolean keepExisting;
 
     @Option(
             names = "--accept",
             paramLabel = "NAME",
-            description = "Deploy although this was found: the name in brackets. May be given more than once.")
+            description = "Deploy despite a finding, given by its code in brackets. Repeatable.")
     private Set<String> accepted = Set.of();
 
     @Option(

@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.deploy;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.util.List;

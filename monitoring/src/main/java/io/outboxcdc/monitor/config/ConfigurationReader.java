@@ -1,6 +1,8 @@
 package io.outboxcdc.monitor.config;
 
 import io.outboxcdc.admin.check.SecretRules;
+import io.outboxcdc.admin.connect.ConnectorFile;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.monitor.config.Configuration.Actions;
 import io.outboxcdc.monitor.config.Configuration.Alerts;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
@@ -12,9 +14,11 @@ import io.outboxcdc.monitor.read.DatabaseTarget;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.PostgresUrl;
+import io.outboxcdc.service.TextFile;
 import io.outboxcdc.service.Values;
 import io.outboxcdc.sql.TableName;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -212,7 +216,25 @@ public final class ConfigurationReader {
                 entries.text(Option.SLOT_PUBLICATION, database, slot),
                 table,
                 reference,
-                entries.isOn(Option.SLOT_FAILOVER, database, slot));
+                entries.isOn(Option.SLOT_FAILOVER, database, slot),
+                entries.optional(Option.SLOT_CONNECTOR_FILE, database, slot)
+                        .flatMap(file -> pipeline(Option.SLOT_CONNECTOR_FILE.key(database, slot), file, slot)),
+                Set.copyOf(
+                        List.of(entries.text(Option.SLOT_ACCEPT, database, slot).split("[,\\s]+", -1))));
+    }
+
+    private Optional<Pipeline> pipeline(String key, String file, String slot) {
+        try {
+            Pipeline pipeline = Pipeline.of(
+                    ConnectorFile.parse(TextFile.read(Path.of(file))).settings());
+            pipeline.slot()
+                    .filter(other -> !other.equals(slot))
+                    .ifPresent(other -> entries.problem(key + ": " + file + " is for slot " + other + ", not " + slot));
+            return Optional.of(pipeline);
+        } catch (IOException | IllegalArgumentException e) {
+            entries.problem(key + ": cannot read " + file + ": " + e.getMessage());
+            return Optional.empty();
+        }
     }
 
     private ConnectTarget cluster(String name, List<DatabaseTarget> databases) {

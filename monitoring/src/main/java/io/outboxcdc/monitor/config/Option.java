@@ -71,7 +71,21 @@ enum Option {
             Kind.TEXT,
             "outbox",
             "Publication, if the connector configuration is unavailable."),
-    SLOT_TABLE("database.<database>.slot.<slot>.table", Kind.TEXT, "public.outbox", "The outbox, as schema.table."),
+    SLOT_TABLE(
+            "database.<database>.slot.<slot>.table",
+            Kind.TEXT,
+            "public.outbox",
+            "The outbox, as schema.table. The connector's other outbox tables are found automatically."),
+    SLOT_CONNECTOR_FILE(
+            "database.<database>.slot.<slot>.connector.file",
+            Kind.TEXT,
+            "",
+            "The connector's JSON configuration, for the checks where Connect has no REST API. Read at startup."),
+    SLOT_ACCEPT(
+            "database.<database>.slot.<slot>.accept",
+            Kind.TEXT,
+            "",
+            "Finding codes that do not raise OutboxPreflight, separated by commas."),
     SLOT_CONNECTOR(
             "database.<database>.slot.<slot>.connector",
             Kind.TEXT,

@@ -115,6 +115,7 @@ final class ConnectorWords {
     static String readsAnother(Observation sample, PublicationFacts publication) {
         String expected = sample.expected().publication();
         return publication.name().equals(expected)
+                        || sample.expected().connector().isEmpty()
                 ? ""
                 : "connector " + name(sample) + " reads publication " + publication.name() + ", not " + expected + ": ";
     }

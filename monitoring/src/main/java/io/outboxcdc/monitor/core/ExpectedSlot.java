@@ -4,6 +4,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A slot that has to be there.
@@ -11,6 +12,8 @@ import java.util.Optional;
  * @param database the name that the configuration gives to the database
  * @param connector who reads it; empty when that is not watched
  * @param failoverRequired whether a standby has to keep a copy of it
+ * @param declared the pipeline of a connector file, used until Connect reports the deployed one
+ * @param accepted finding codes that raise no preflight alert
  */
 public record ExpectedSlot(
         String database,
@@ -18,7 +21,19 @@ public record ExpectedSlot(
         String publication,
         String table,
         Optional<ConnectorRef> connector,
-        boolean failoverRequired) {
+        boolean failoverRequired,
+        Optional<Pipeline> declared,
+        Set<String> accepted) {
+
+    public ExpectedSlot(
+            String database,
+            String slot,
+            String publication,
+            String table,
+            Optional<ConnectorRef> connector,
+            boolean failoverRequired) {
+        this(database, slot, publication, table, connector, failoverRequired, Optional.empty(), Set.of());
+    }
 
     /** A connector in one of the watched Connect clusters. */
     public record ConnectorRef(String cluster, String name) {
@@ -40,6 +55,7 @@ public record ExpectedSlot(
 
     /** The pipeline as far as the monitor's own configuration describes it. */
     public Pipeline assumedPipeline() {
-        return Pipeline.withoutConnector(slot, publication);
+        return declared.map(pipeline -> pipeline.assuming(slot, publication))
+                .orElseGet(() -> Pipeline.withoutConnector(slot, publication));
     }
 }

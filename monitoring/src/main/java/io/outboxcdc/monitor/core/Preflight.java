@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Settings that make a fault worse when it comes. */
 public final class Preflight {
@@ -25,12 +26,18 @@ public final class Preflight {
      * @param surroundings what Connect and Kafka report, by slot name
      */
     public static List<String> of(ServerFacts server, Map<String, Facts> surroundings) {
-        List<Finding> findings = new ArrayList<>(Checks.run(server.settings()));
+        List<Finding> general = Checks.run(server.settings());
+        List<Finding> findings = new ArrayList<>(general);
+        WalAllowance.room(server).ifPresent(room -> adviseForDisk(server, room, findings));
         server.publications().forEach((slot, found) -> {
             Facts facts = surroundings.getOrDefault(slot, Facts.none(slot));
-            findings.addAll(Checks.run(found.pipeline(), facts.with(found.catalog())));
+            Predicate<Finding> accepted = finding -> found.accepted().contains(finding.code());
+            findings.removeIf(accepted.and(finding -> finding.object().equals("server")));
+            Checks.run(found.pipeline(), facts.with(found.catalog())).stream()
+                    .filter(accepted.or(general::contains).negate())
+                    .forEach(findings::add);
         });
-        WalAllowance.room(server).ifPresent(room -> adviseForDisk(server, room, findings));
+
         return findings.stream()
                 .filter(finding ->
                         finding.severity() == Finding.Level.ERROR || finding.severity() == Finding.Level.WARNING)

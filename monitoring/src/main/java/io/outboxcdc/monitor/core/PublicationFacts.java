@@ -11,10 +11,11 @@ import io.outboxcdc.admin.model.TableId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-/** A slot's pipeline and what the catalogs say about its objects. */
-public record PublicationFacts(Pipeline pipeline, Catalog catalog) {
+/** A slot's pipeline, what the catalogs say about its objects, and the finding codes that the operator accepts. */
+public record PublicationFacts(Pipeline pipeline, Catalog catalog, Set<String> accepted) {
 
     private static final int SHOWN = 5;
 

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.metric;
 
+import io.outboxcdc.admin.model.ConnectorSettings;
 import io.outboxcdc.monitor.core.KafkaFacts;
 import io.outboxcdc.monitor.sample.SlotStatus;
 import io.outboxcdc.monitor.sample.Snapshot;
@@ -55,7 +56,7 @@ public final class KafkaWatch {
             // While Kafka Connect does not answer, it stays as it was.
             slot.observation()
                     .connectorFacts()
-                    .map(connector -> connector.config().getOrDefault("heartbeat.interval.ms", "0"))
+                    .map(connector -> new ConnectorSettings(connector.config()).keyword("heartbeat.interval.ms", "0"))
                     .ifPresent(interval -> intervals.put(key, interval));
             boolean none = "0".equals(intervals.getOrDefault(key, "0"));
             (none ? Optional.of(snapshot.time()) : facts.flatMap(KafkaFacts::newestHeartbeat))

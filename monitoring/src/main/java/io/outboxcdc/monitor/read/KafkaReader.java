@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.read;
 
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.KafkaFacts;
 import io.outboxcdc.monitor.core.Reading;
@@ -44,8 +45,8 @@ public final class KafkaReader implements AutoCloseable {
     private static final Duration BOUND = Duration.ofSeconds(2);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final int MOST_POLLS = 20;
-    private static final Pattern TOPIC_SETTING =
-            Pattern.compile("topic\\.(heartbeat\\.)?prefix|transforms(\\.[^.]+\\.(type|dead\\.letter\\.topic))?");
+    private static final Pattern TOPIC_SETTING = Pattern.compile(
+            "topic\\.(delimiter|heartbeat\\.name)|topic\\.(heartbeat\\.)?prefix|transforms(\\.[^.]+\\.(type|dead\\.letter\\.topic))?");
 
     private final Properties settings = new Properties();
     private final Map<TopicPartition, List<String>> connectorsOf = new HashMap<>();
@@ -121,20 +122,15 @@ public final class KafkaReader implements AutoCloseable {
 
     /** The topic that Debezium writes heartbeats of a connector to. */
     static String heartbeatTopic(Map<String, String> config) {
-        return config.getOrDefault("topic.heartbeat.prefix", "__debezium-heartbeat") + "."
-                + config.getOrDefault("topic.prefix", "");
+        return Pipeline.of(config).heartbeatTopic().orElse("");
     }
 
     /** The topics of the dead letters of a connector's routers; empty without such a router. */
     static List<String> deadLetterTopics(Map<String, String> config) {
-        List<String> topics = new ArrayList<>();
-        for (String alias : config.getOrDefault("transforms", "").split(",", -1)) {
-            String prefix = "transforms." + alias.strip() + ".";
-            if ("io.outboxcdc.router.OutboxRouter".equals(config.get(prefix + "type"))) {
-                topics.add(config.getOrDefault(prefix + "dead.letter.topic", "outbox.dead-letter"));
-            }
-        }
-        return topics;
+        return Pipeline.of(config).routers().stream()
+                .filter(router -> !router.stock())
+                .map(router -> router.options().text("dead.letter.topic").orElse("outbox.dead-letter"))
+                .toList();
     }
 
     /** Those of a connector's settings that name the topics which are read here; none of them is a secret. */

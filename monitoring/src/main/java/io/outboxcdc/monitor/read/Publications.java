@@ -33,8 +33,8 @@ final class Publications {
 
     PublicationFacts read(Connection connection, ExpectedSlot slot, Pipeline pipeline) throws SQLException {
         pipelines.put(slot, pipeline);
-        PublicationFacts found =
-                new PublicationFacts(pipeline, new CatalogReader(connection).read(pipeline, slot.tableId()));
+        PublicationFacts found = new PublicationFacts(
+                pipeline, new CatalogReader(connection).read(pipeline, slot.tableId()), slot.accepted());
         tables.put(slot, found.tables(slot));
         return found;
     }

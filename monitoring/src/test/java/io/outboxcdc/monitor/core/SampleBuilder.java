@@ -620,6 +620,6 @@ public final class SampleBuilder {
                         oid -> new Catalog.Publication(oid, List.of("insert"), viaRoot, published, publicationYounger)),
                 Optional.empty(),
                 Optional.empty());
-        return new PublicationFacts(configured ? Pipeline.of(all) : assumed, catalog);
+        return new PublicationFacts(configured ? Pipeline.of(all) : assumed, catalog, Set.of());
     }
 }

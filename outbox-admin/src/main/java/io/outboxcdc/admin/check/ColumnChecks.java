@@ -82,13 +82,15 @@ record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findin
         String fix = "Reject such values with a CHECK constraint, or leave the column out of the publication.";
         boolean precise =
                 pipeline.settings().keyword("decimal.handling.mode", "precise").equals("precise");
-        if (column.type().matches("numeric(\\[])?") && precise) {
+        if (column.type().equals("numeric") && precise) {
             out.warn(
                     "decimal.handling.mode",
                     found + ": NaN or Infinity stops the task",
                     "Set decimal.handling.mode=string.");
         } else if (column.type().equals("time with time zone")) {
             out.warn("COLUMN_UNDECODABLE", found + ": the value 24:00 stops the task", fix);
+        } else if (column.type().equals("numeric[]")) {
+            out.warn("COLUMN_UNDECODABLE", found + ": a NaN element stops the task", fix);
         } else if (column.type().equals("interval")) {
             out.warn("COLUMN_UNDECODABLE", found + ": a value above 2^31 hours stops the task", fix);
         }

@@ -1,4 +1,4 @@
-package io.outboxcdc.cli.deploy;
+package io.outboxcdc.admin.connect;
 
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;

@@ -1,4 +1,4 @@
-package io.outboxcdc.cli.deploy;
+package io.outboxcdc.admin.connect;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

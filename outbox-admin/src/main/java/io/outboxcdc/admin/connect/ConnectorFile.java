@@ -1,4 +1,4 @@
-package io.outboxcdc.cli.deploy;
+package io.outboxcdc.admin.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -47,7 +47,7 @@ public record ConnectorFile(Optional<String> name, Map<String, String> settings)
     }
 
     /** Settings as Connect takes them, in the shorter form. */
-    static String json(Map<String, String> settings) {
+    public static String json(Map<String, String> settings) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         settings.forEach(json::put);
         return json.toString();
