@@ -44,7 +44,7 @@ class InboxListenerIT {
 
     @BeforeAll
     static void start() {
-        broker = new EmbeddedKafkaKraftBroker(1, 1, "parcels", "returns");
+        broker = new EmbeddedKafkaKraftBroker(1, 1, "parcels", "returns", "scans");
         broker.brokerProperties(Map.of(
                 "offsets.topic.num.partitions",
                 "1",
@@ -167,6 +167,16 @@ class InboxListenerIT {
         assertThat(parkedErrors().get(0)).contains("Parcel$Sent");
         assertThat(parkedErrors().get(1)).contains("parcel_label_check");
         awaitParcels("good");
+    }
+
+    @Test
+    void parksWhatTheApplicationsDeserializerRejects() {
+        UUID code = UUID.randomUUID();
+
+        send(List.of(record("scans", "1", "not a UUID"), record("scans", "2", code.toString())));
+
+        awaitParcels("scanned " + code);
+        eventually(() -> assertThat(parkedErrors()).singleElement().asString().contains("scans-0@0"));
     }
 
     @Test

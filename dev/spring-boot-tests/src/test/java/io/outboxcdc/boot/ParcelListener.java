@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Two listeners of one group. Each message persists a parcel and publishes an event, then runs the test's action for its label. */
+/** Listeners that share a group. Each message persists a parcel and publishes an event, then runs the test's action for its label. */
 class ParcelListener {
 
     final Map<String, Runnable> actions = new ConcurrentHashMap<>();
@@ -38,6 +38,17 @@ class ParcelListener {
     @KafkaListener(topicPattern = "return.*", containerFactory = "inboxContainerFactory")
     void returned(ConsumerRecord<String, String> record) {
         apply("returned " + record.value(), record.key());
+    }
+
+    @KafkaListener(
+            topics = "scans",
+            containerFactory = "inboxContainerFactory",
+            properties = {
+                "value.deserializer=org.springframework.kafka.support.serializer.ErrorHandlingDeserializer",
+                "spring.deserializer.value.delegate.class=org.apache.kafka.common.serialization.UUIDDeserializer"
+            })
+    void scanned(ConsumerRecord<String, UUID> record) {
+        apply("scanned " + record.value(), record.key());
     }
 
     private void apply(String label, String details) {
