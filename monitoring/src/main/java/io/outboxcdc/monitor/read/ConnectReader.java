@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.read;
 
+import java.util.concurrent.ConcurrentHashMap;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
@@ -27,20 +29,20 @@ public final class ConnectReader {
     /** A monitor goes on without an answer that takes longer. */
     private static final Duration BOUND = Duration.ofSeconds(3);
 
-    private static final Duration FOR_OFFSETS = Duration.ofSeconds(2);
+    /** How much longer a request for an offset may continue in the background. */
+    private static final Duration FOR_OFFSETS = Duration.ofSeconds(30);
+
+    private static final Reading<Optional<StoredOffset>> NOT_WATCHED = Reading.unknown("not watched");
     private static final String PREFIX = "topic.prefix";
     /** Begins a reference to a config provider. */
     private static final String REFERENCE = "${";
 
     private final ConnectTarget target;
     private final ConnectClient client;
-    /** When each connector's offset was last asked for, as a number that rises. */
-    private final Map<String, Long> turns = new HashMap<>();
+    private final OffsetRequests requests;
 
     /** What a config provider puts in for each connector's {@code topic.prefix}, which only the worker knows. */
-    private final Map<String, String> prefixes = new HashMap<>();
-
-    private long turn;
+    private final Map<String, String> prefixes = new ConcurrentHashMap<>();
 
     /** Reads this cluster, and waits for no answer longer than a monitor can. */
     public ConnectReader(ConnectTarget target) {
@@ -51,13 +53,21 @@ public final class ConnectReader {
     public ConnectReader(ConnectTarget target, Duration bound) {
         this.target = target;
         this.client = new ConnectClient(target.url(), target.user(), target.password(), bound);
+ConnectClient patient = new ConnectClient(target.url(), target.user(), target.password(), bound.plus(FOR_OFFSETS));
+this.requests = new OffsetRequests(target.url(), bound, connector -> offset(patient, connector));
     }
 
-    /** All connectors by name. */
+    /** All connectors by name, with freshly requested offsets. */
     public Reading<Map<String, ConnectorFacts>> read() {
+        return read(Map.of());
+    }
+
+    /** The same for repeated sampling: given a connector's slot, its offset is requested only when it could show something new. */
+    public Reading<Map<String, ConnectorFacts>> read(Map<String, SlotPosition> slots) {
         try {
             JsonNode all = client.connectors();
-            Map<String, Reading<Optional<StoredOffset>>> offsets = offsets(all);
+            List<ConnectorFacts> watched = target.connectors().stream().filter(all::has).map(name -> facts(name, all.path(name), NOT_WATCHED)).toList();
+Map<String, Reading<Optional<StoredOffset>>> offsets = requests.read(watched, slots);
             Map<String, ConnectorFacts> found = new HashMap<>();
             all.properties()
                     .forEach(connector -> found.put(
@@ -65,7 +75,7 @@ public final class ConnectReader {
                             facts(
                                     connector.getKey(),
                                     connector.getValue(),
-                                    offsets.getOrDefault(connector.getKey(), Reading.unknown("not watched")))));
+                                    offsets.getOrDefault(connector.getKey(), NOT_WATCHED))));
             return Reading.known(found);
         } catch (ConnectRestException e) {
             return Reading.unknown(String.valueOf(e.getMessage()));
@@ -124,46 +134,17 @@ public final class ConnectReader {
         return config;
     }
 
-    /**
-     * The offsets of those that are watched, one request for each, and no more of them than there is time for: databases are not
-     * looked at meanwhile. Whoever was not asked is the first the next time.
-     */
-    private Map<String, Reading<Optional<StoredOffset>>> offsets(JsonNode all) {
-        List<String> names = target.connectors().stream()
-                .filter(all::has)
-                .sorted(Comparator.comparing((String name) -> turns.getOrDefault(name, 0L)))
-                .toList();
-        Map<String, Reading<Optional<StoredOffset>>> offsets = new HashMap<>();
-        // Where Kafka is silent, each connector's offset would be waited for in vain, one after the other.
-        List<String> silence = new ArrayList<>();
-        long begin = System.nanoTime();
-        for (String name : names) {
-            if (silence.isEmpty() && System.nanoTime() - begin > FOR_OFFSETS.toNanos()) {
-                silence.add("Kafka Connect at " + target.url() + " is slow, and was not asked for it this time");
-            }
-            if (silence.isEmpty()) {
-                turns.put(name, ++turn);
-                offsets.put(name, offset(name, config(name, all.path(name)).getOrDefault(PREFIX, ""), silence));
-            } else {
-                offsets.put(name, Reading.unknown(silence.get(0)));
-            }
-        }
-        return offsets;
-    }
-
-    private Reading<Optional<StoredOffset>> offset(String name, String prefix, List<String> silence) {
-        try {
-            JsonNode answer = client.get(ConnectClient.path(name) + "/offsets");
+    private Reading<Optional<StoredOffset>> offset(ConnectClient patient, ConnectorFacts connector) {
+String name = connector.name();
+String prefix = connector.config().getOrDefault(PREFIX, "");
+try {
+JsonNode answer = patient.get(ConnectClient.path(name) + "/offsets");
             if (prefix.contains(REFERENCE)) {
                 farthest(answer).ifPresent(found -> prefixes.put(name, found));
             }
             return Reading.known(stored(answer, prefixes.getOrDefault(name, prefix)));
         } catch (ConnectRestException e) {
-            String why = String.valueOf(e.getMessage());
-            if (e.isTimeout()) {
-                silence.add(why);
-            }
-            return Reading.unknown(why);
+return Reading.unknown(String.valueOf(e.getMessage()));
         }
     }
 

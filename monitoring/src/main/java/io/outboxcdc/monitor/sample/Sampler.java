@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.sample;
 
+import io.outboxcdc.monitor.read.SlotPosition;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.monitor.core.ConnectorFacts;
@@ -108,7 +109,7 @@ public final class Sampler {
     public Snapshot sample() {
         Instant begin = clock.instant();
         Map<String, Reading<ServerFacts>> facts = sources.readDatabases();
-        Map<String, ClusterReading> clusters = sources.readClusters();
+        Map<String, ClusterReading> clusters = sources.readClusters(positions(facts));
         Map<String, Optional<Lsn>> heads = sources.readHeads();
         clusters.forEach((name, cluster) -> cluster.connectors().value().ifPresent(told -> connectors.put(name, told)));
         facts.replaceAll((name, reading) -> reading.map(server -> server.with(publications(name, server))));
@@ -153,6 +154,19 @@ public final class Sampler {
     private Optional<ConnectorFacts> lastKnown(ConnectorRef reference) {
         return Optional.ofNullable(
                 connectors.getOrDefault(reference.cluster(), Map.of()).get(reference.name()));
+    }
+
+    /** By cluster and connector. */
+    private Map<String, Map<String, SlotPosition>> positions(Map<String, Reading<ServerFacts>> facts) {
+        Map<String, Map<String, SlotPosition>> positions = new HashMap<>();
+        for (SlotTrack track : slots.values()) {
+            ExpectedSlot slot = track.expected();
+            SlotPosition position = Optional.ofNullable(facts.get(slot.database())).flatMap(Reading::value)
+                    .map(server -> server.slots().get(slot.slot())).map(SlotPosition::of).orElse(SlotPosition.UNKNOWN);
+            slot.connector().ifPresent(connector -> positions.computeIfAbsent(connector.cluster(), unused -> new HashMap<>())
+                    .merge(connector.name(), position, SlotPosition::farther));
+        }
+        return positions;
     }
 
     private ServerTrack track(String database) {

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.sample;
 
 import io.outboxcdc.admin.kafka.KafkaCluster;
+import io.outboxcdc.monitor.read.SlotPosition;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.Debt;
@@ -95,8 +96,8 @@ public final class Sources implements AutoCloseable {
         return Optional.ofNullable(kafkaSettings.get(cluster)).flatMap(KafkaSettings::latest);
     }
 
-    Map<String, ClusterReading> readClusters() {
-        return sideBySide(targets, this::readCluster);
+    Map<String, ClusterReading> readClusters(Map<String, Map<String, SlotPosition>> slots) {
+        return sideBySide(targets, target -> readCluster(target, slots.getOrDefault(target.name(), Map.of())));
     }
 
     /** The settings that name the topics of each connector, by {@link ConnectorRef#toString()}, as Kafka Connect told last. */
@@ -122,9 +123,9 @@ public final class Sources implements AutoCloseable {
     }
 
     /** Whatever goes wrong is about this cluster, and must not cost the databases their sample. */
-    private ClusterReading readCluster(ConnectTarget target) {
+    private ClusterReading readCluster(ConnectTarget target, Map<String, SlotPosition> slots) {
         try {
-            return readBoth(target);
+            return readBoth(target, slots);
         } catch (RuntimeException e) {
             LOG.warn("The reading of {} failed.", target, e);
             String why = "the monitor could not understand it: " + e;
@@ -137,12 +138,12 @@ public final class Sources implements AutoCloseable {
         }
     }
 
-    private ClusterReading readBoth(ConnectTarget target) {
+    private ClusterReading readBoth(ConnectTarget target, Map<String, SlotPosition> slots) {
         GroupReader group = groups.get(target.name());
         // Beside the others: while Kafka is silent each of them waits for it, and samples must not get rare just then.
         CompletableFuture<List<GroupLag>> lags =
                 CompletableFuture.supplyAsync(() -> group == null ? List.of() : group.read(), threads);
-        Reading<Map<String, ConnectorFacts>> connectors = cluster(target.name()).read();
+        Reading<Map<String, ConnectorFacts>> connectors = cluster(target.name()).read(slots);
         KafkaReader kafka = kafkas.get(target.name());
         if (kafka == null) {
             return new ClusterReading(target, connectors, Optional.empty(), List.of());

@@ -74,7 +74,7 @@ class SamplerTest {
                     .singleElement()
                     .satisfies(read ->
                             assertThat(read.reason().orElseThrow()).contains("there is no host database.invalid"));
-            assertThat(sources.readClusters().values())
+            assertThat(sources.readClusters(Map.of()).values())
                     .singleElement()
                     .satisfies(read -> assertThat(read.connectors().reason())
                             .contains("Kafka Connect at http://connect.invalid:8083 does not answer:"

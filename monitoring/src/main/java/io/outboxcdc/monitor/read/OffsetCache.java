@@ -1,0 +1,89 @@
+package io.outboxcdc.monitor.read;
+
+import io.outboxcdc.monitor.core.ConnectorFacts;
+import io.outboxcdc.monitor.core.Gap;
+import io.outboxcdc.monitor.core.Lsn;
+import io.outboxcdc.monitor.core.Reading;
+import io.outboxcdc.monitor.core.StoredOffset;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Spares requests for one connector's offset, each of which makes an exactly-once worker read the whole offsets topic.
+ *
+ * <p>While one walsender serves a running connector, no gap can open: PostgreSQL lets nobody else move the slot, Connect lets nobody
+ * alter the offset, and the connector confirms only what it has stored. The slot's position then stands in for the offset. Any change
+ * of walsender, state or configuration requires a new request. Not thread-safe.
+ */
+final class OffsetCache {
+
+    private static final long STREAMING_NANOS = Duration.ofMinutes(5).toNanos();
+    private static final long STANDSTILL_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long LONGEST_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    /** Otherwise, the pause after a request is this multiple of its duration. */
+    private static final int PAUSE_FACTOR = 10;
+
+    /** What was known when the offset was requested. The connector's own {@code offset} is not used. */
+    record Context(ConnectorFacts connector, SlotPosition slot) {
+
+        private boolean hasSameReader(Context other) {
+            return connector.equals(other.connector) && slot.reader().equals(other.slot.reader());
+        }
+
+        private boolean isStreaming() {
+            return connector.saysRunning() && slot.reader().isPresent();
+        }
+    }
+
+    private record Answer(Context context, Optional<StoredOffset> offset, long nanos, long tookNanos) {
+
+        boolean coversSlot() {
+            return offset.flatMap(StoredOffset::farthest).isPresent() && Gap.between(context.slot.confirmed(), offset).isEmpty();
+        }
+    }
+
+    private @Nullable Answer last;
+    private boolean slotFollowsOffset;
+    private long costNanos;
+    private Optional<Lsn> confirmed = Optional.empty();
+    private long movedNanos;
+
+    void put(long nanos, Context context, Optional<StoredOffset> offset, long tookNanos) {
+        Answer answer = new Answer(context, offset, nanos, tookNanos);
+        // One answer is not enough: the walsender may serve another client that has not moved the slot yet.
+        slotFollowsOffset = last != null
+                && context.hasSameReader(last.context)
+                && answer.coversSlot()
+                && Gap.between(context.slot.confirmed(), last.offset).isPresent();
+        // A single slow answer may have waited for Kafka to come back.
+        costNanos = last == null ? 0 : Math.min(tookNanos, last.tookNanos);
+        last = answer;
+    }
+
+    /** The offset, or a lower bound that is as good for finding gaps; empty if it has to be requested. */
+    Optional<Reading<Optional<StoredOffset>>> get(long nanos, Context now) {
+        if (!now.slot.confirmed().equals(confirmed)) {
+            confirmed = now.slot.confirmed();
+            movedNanos = nanos;
+        }
+        if (last == null
+                || !now.hasSameReader(last.context)
+                || !(now.isStreaming() || now.slot.equals(last.context.slot))
+                || nanos - last.nanos > lifetime(nanos, now)) {
+            return Optional.empty();
+        }
+        boolean overtaken = last.coversSlot() && Gap.between(confirmed, last.offset).isPresent();
+        return Optional.of(Reading.known(overtaken ? Optional.of(new StoredOffset(confirmed, confirmed, confirmed)) : last.offset));
+    }
+
+    private long lifetime(long nanos, Context now) {
+        if (slotFollowsOffset && now.isStreaming() && nanos - movedNanos < STANDSTILL_NANOS) {
+            return STREAMING_NANOS;
+        }
+        // A stopped connector's offset can be altered without any other sign.
+        int factor = now.connector.state().equals("STOPPED") ? 1 : PAUSE_FACTOR;
+        return Math.min(factor * costNanos, LONGEST_PAUSE_NANOS);
+    }
+}
