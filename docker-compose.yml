@@ -123,7 +123,7 @@ services:
       KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS: 3
       KAFKA_TRANSACTION_STATE_LOG_NUM_PARTITIONS: 3
       KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
-      KAFKA_HEAP_OPTS: -Xms256m -Xmx512m
+      KAFKA_HEAP_OPTS: -Xms256m -Xmx512m -XX:+ExitOnOutOfMemoryError
     volumes: ["kafka:/var/lib/kafka/data"]
     ports: ["${PUBLISH_ADDRESS}:${KAFKA_PORT}:19092"]
     healthcheck:

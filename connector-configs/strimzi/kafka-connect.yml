@@ -24,6 +24,8 @@ spec:
     config.storage.replication.factor: -1
     offset.storage.replication.factor: -1
     status.storage.replication.factor: -1
+    offset.storage.segment.bytes: 4194304
+    offset.storage.min.cleanable.dirty.ratio: "0.1"
     key.converter: org.apache.kafka.connect.json.JsonConverter
     value.converter: org.apache.kafka.connect.json.JsonConverter
     config.providers: env

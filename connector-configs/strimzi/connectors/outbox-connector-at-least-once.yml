@@ -73,5 +73,6 @@ spec:
     transforms.outbox.event.type.header: eventType
     transforms.outbox.on.invalid.event: dead-letter
     transforms.outbox.dead.letter.topic: outbox.dead-letter
+    transforms.outbox.route.topic.max.count: 100
     transforms.outbox.max.record.bytes: 1000000
     transforms.outbox.snapshot.events: drop

@@ -8,14 +8,6 @@ import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StartupProgress;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -28,6 +20,16 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -51,14 +53,20 @@ class OffsetsAgeBenchmarkIT {
 
     @Test
     void monitoringAndRestartsDoNotSlowDownWithAge(@TempDir Path folder) throws Exception {
-        try (OutboxPipeline pipeline = OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
-                Admin admin = Admin.create(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()))) {
+        try (OutboxPipeline pipeline =
+                        OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+                Admin admin = Admin.create(
+                        Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()))) {
             LocalStack stack = pipeline.stack();
             long fresh = medianRestartMillis(stack);
 
             // As in an older installation, until the next task start sets it again.
-            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, TOPIC),
-                    List.of(new AlterConfigOp(new ConfigEntry("segment.bytes", ""), AlterConfigOp.OpType.DELETE)))).all().get();
+            admin.incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.TOPIC, TOPIC),
+                            List.of(new AlterConfigOp(
+                                    new ConfigEntry("segment.bytes", ""), AlterConfigOp.OpType.DELETE))))
+                    .all()
+                    .get();
             write(stack, IDLE, "lz4");
             double cores = monitoredCores(stack, folder);
             System.out.printf("Idle monitored worker, %,d uncompacted offsets: %.1f %% of a core%n", IDLE, cores * 100);
@@ -68,11 +76,15 @@ class OffsetsAgeBenchmarkIT {
             stack.connectProcess().stop();
             write(stack, TOTAL - IDLE - UNCOMPRESSED, "lz4");
             write(stack, UNCOMPRESSED, "none");
-            await().atMost(AT_MOST).pollInterval(Duration.ofSeconds(1)).until(() -> topicBytes(admin) < COMPACTED_BYTES);
+            await().atMost(AT_MOST)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> topicBytes(admin) < COMPACTED_BYTES);
             stack.connectProcess().start();
-await().atMost(AT_MOST).until(() -> new OutboxTable(stack.postgres()).slotIsRead("outbox"));
+            await().atMost(AT_MOST).until(() -> new OutboxTable(stack.postgres()).slotIsRead("outbox"));
             long aged = medianRestartMillis(stack);
-            System.out.printf("Restart: %d ms fresh, %d ms after %,d offsets (%,d bytes left)%n", fresh, aged, TOTAL, topicBytes(admin));
+            System.out.printf(
+                    "Restart: %d ms fresh, %d ms after %,d offsets (%,d bytes left)%n",
+                    fresh, aged, TOTAL, topicBytes(admin));
 
             assertThat(cores).isLessThan(0.15);
             assertThat(aged).isLessThanOrEqualTo(2 * fresh);
@@ -93,7 +105,13 @@ await().atMost(AT_MOST).until(() -> new OutboxTable(stack.postgres()).slotIsRead
                 database.shop.slot.outbox.connector=main/outbox
                 connect.clusters=main
                 connect.main.url=%s
-                """.formatted(folder.resolve("state"), database.host(), database.port(), database.database(), WatchedPipeline.PASSWORD, stack.connectUrl()));
+                """.formatted(
+                        folder.resolve("state"),
+                        database.host(),
+                        database.port(),
+                        database.database(),
+                        WatchedPipeline.PASSWORD,
+                        stack.connectUrl()));
         ProcessHandle worker = ProcessHandle.of(stack.connectProcess().pid()).orElseThrow();
         try (MonitorProcess monitor = MonitorProcess.start(settings, folder.resolve("monitor.log"))) {
             // A monitor that has just started reads the offset twice.
@@ -101,15 +119,21 @@ await().atMost(AT_MOST).until(() -> new OutboxTable(stack.postgres()).slotIsRead
             Duration before = worker.info().totalCpuDuration().orElseThrow();
             Thread.sleep(WINDOW.toMillis());
             Duration used = worker.info().totalCpuDuration().orElseThrow().minus(before);
-            try (InputStream status = monitor.url().resolve("/api/status").toURL().openStream()) {
-                assertThat(new ObjectMapper().readTree(status).findValuesAsText("state")).contains("OK");
+            try (InputStream status =
+                    monitor.url().resolve("/api/status").toURL().openStream()) {
+                assertThat(new ObjectMapper().readTree(status).findValuesAsText("state"))
+                        .contains("OK");
             }
             return (double) used.toMillis() / WINDOW.toMillis();
         }
     }
 
     private static long medianRestartMillis(LocalStack stack) {
-        return Stream.generate(() -> restartMillis(stack)).limit(3).sorted().toList().get(1);
+        return Stream.generate(() -> restartMillis(stack))
+                .limit(3)
+                .sorted()
+                .toList()
+                .get(1);
     }
 
     private static long restartMillis(LocalStack stack) {
@@ -119,22 +143,37 @@ await().atMost(AT_MOST).until(() -> new OutboxTable(stack.postgres()).slotIsRead
     }
 
     private static ConnectorStart starting(LocalStack stack) {
-        return new ConnectorStart(stack.connect(), OutboxPipeline.CONNECTOR, DeliverySign.inSlot(stack.postgres(), OutboxPipeline.CONNECTOR));
+        return new ConnectorStart(
+                stack.connect(),
+                OutboxPipeline.CONNECTOR,
+                DeliverySign.inSlot(stack.postgres(), OutboxPipeline.CONNECTOR));
     }
 
     private static long topicBytes(Admin admin) throws Exception {
         return admin.describeLogDirs(List.of(1)).allDescriptions().get().values().stream()
                 .flatMap(folders -> folders.values().stream())
-                .mapToLong(folder -> requireNonNull(folder.replicaInfos().get(new TopicPartition(TOPIC, 0))).size())
+                .mapToLong(folder -> requireNonNull(folder.replicaInfos().get(new TopicPartition(TOPIC, 0)))
+                        .size())
                 .sum();
     }
 
     private static void write(LocalStack stack, long records, String compression) throws Exception {
-        Map<String, Object> settings = Map.of("bootstrap.servers", stack.bootstrapServers(), "compression.type", compression, "batch.size", 65_536, "linger.ms", 20);
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                stack.bootstrapServers(),
+                "compression.type",
+                compression,
+                "batch.size",
+                65_536,
+                "linger.ms",
+                20);
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (long n = 1; n <= records; n++) {
-                Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(TOPIC, "[\"outbox\",{\"server\":\"former\"}]",
-                        "{\"lsn_proc\":" + n + ",\"messageType\":\"INSERT\",\"lsn_commit\":" + n + ",\"lsn\":" + n + ",\"txId\":1000,\"ts_usec\":1767225600000000}"));
+                Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(
+                        TOPIC,
+                        "[\"outbox\",{\"server\":\"former\"}]",
+                        "{\"lsn_proc\":" + n + ",\"messageType\":\"INSERT\",\"lsn_commit\":" + n + ",\"lsn\":" + n
+                                + ",\"txId\":1000,\"ts_usec\":1767225600000000}"));
                 if (n % 2_000_000 == 0 || n == records) {
                     System.out.printf("Offsets written: %,d%n", sent.get().offset());
                 }

@@ -9,10 +9,14 @@ import io.debezium.function.LogPositionValidator;
 import io.debezium.pipeline.spi.Offsets;
 import io.debezium.schema.DatabaseSchema;
 import io.debezium.spi.snapshot.Snapshotter;
+import io.outboxcdc.router.internal.decode.Envelope;
+import io.outboxcdc.router.internal.delivery.DeliveryGuard;
+import io.outboxcdc.router.internal.delivery.StreamErrors;
 import io.outboxcdc.router.internal.offset.LsnTally;
 import io.outboxcdc.router.internal.offset.ResumePoint;
 import io.outboxcdc.router.internal.offset.SourceOffset;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTaskContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,12 +25,14 @@ import java.util.Optional;
 
 /**
  * The task of {@link OutboxConnector}: has Debezium read from the last commit, and leaves out what was delivered of the
- * transaction behind it. Made and called by Kafka Connect alone.
+ * transaction after it. Fails with the cause where Debezium's task would stall. Made and called by Kafka Connect alone.
  */
 public final class OutboxConnectorTask extends PostgresConnectorTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(OutboxConnectorTask.class);
 
+    private final StreamErrors errors = new StreamErrors(System::nanoTime);
+    private volatile Optional<DeliveryGuard> guard = Optional.empty();
     private volatile Optional<ResumePoint> resumePoint = Optional.empty();
     private volatile LsnTally tally = new LsnTally();
 
@@ -34,6 +40,12 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     public OutboxConnectorTask() {
         // Connect starts a task from its stored configuration even when the connector has failed.
         DebeziumSupport.require();
+    }
+
+    @Override
+    public void initialize(SourceTaskContext context) {
+        super.initialize(context);
+        guard = DeliveryGuard.install(this, context);
     }
 
     /**
@@ -72,7 +84,22 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
 
     @Override
     public List<SourceRecord> doPoll() throws InterruptedException {
-        List<SourceRecord> records = tally.completed(super.doPoll());
-        return resumePoint.map(point -> point.undelivered(records)).orElse(records);
+        guard.ifPresent(DeliveryGuard::beforePoll);
+        List<SourceRecord> records = tally.completed(readStream());
+        List<SourceRecord> undelivered =
+                resumePoint.map(point -> point.undelivered(records)).orElse(records);
+        // Heartbeats prove nothing: Debezium sends one at every restart.
+        if (undelivered.stream().anyMatch(record -> Envelope.isChange(record.valueSchema()))) {
+            errors.progressed();
+        }
+        return undelivered;
+    }
+
+    private List<SourceRecord> readStream() throws InterruptedException {
+        try {
+            return super.doPoll();
+        } catch (RuntimeException e) {
+            throw errors.classify(e);
+        }
     }
 }

@@ -37,6 +37,7 @@ record JavaCommand(Map<String, String> classPaths, ClassArchives archives, boole
         command.addAll(recording ? archives.flagsToRecord(archive) : archives.flagsToUse(archive));
         command.addAll(flags);
         command.add("-Xmx" + heap);
+        command.add("-XX:+ExitOnOutOfMemoryError");
         command.add("-Djava.awt.headless=true");
         command.add("-Djava.io.tmpdir=" + folder);
         command.add("-Dlog4j2.configurationFile=" + LOG);

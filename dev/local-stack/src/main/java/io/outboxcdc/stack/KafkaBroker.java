@@ -110,6 +110,8 @@ final class KafkaBroker {
         settings.putAll(Map.of("group.initial.rebalance.delay.ms", "0", "group.min.session.timeout.ms", "1000"));
         // A broker started again may register only when the session of its former self is over; default 9 s.
         settings.putAll(Map.of("broker.session.timeout.ms", "3000", "broker.heartbeat.interval.ms", "500"));
+        // The default of 128 MiB would take half of the heap.
+        settings.put("log.cleaner.dedupe.buffer.size", "8388608");
         settings.putAll(own.broker());
         return settings;
     }

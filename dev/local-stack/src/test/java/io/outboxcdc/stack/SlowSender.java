@@ -5,7 +5,13 @@ import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.agent.builder.ResettableClassFileTransformer;
 import net.bytebuddy.asm.Advice;
 
+import java.io.IOException;
 import java.lang.instrument.Instrumentation;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
@@ -13,7 +19,7 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
  * Makes the I/O thread of every Kafka producer in this JVM pause right after it has found nothing to send, as a busy
  * machine may do at any time. While it lasts, each commit meets the moment that it otherwise meets once in a great many.
  */
-final class SlowSender implements AutoCloseable {
+public final class SlowSender implements AutoCloseable {
 
     private static final String ACCUMULATOR = "org.apache.kafka.clients.producer.internals.RecordAccumulator";
 
@@ -26,7 +32,37 @@ final class SlowSender implements AutoCloseable {
     }
 
     static SlowSender start() {
-        Instrumentation instrumentation = ByteBuddyAgent.install();
+        return start(ByteBuddyAgent.install());
+    }
+
+    /** Does the same in a process of the stack, until it ends. */
+    static void startIn(long pid, Path folder) throws IOException {
+        Manifest manifest = new Manifest();
+        Map.of(
+                        "Manifest-Version",
+                        "1.0",
+                        "Agent-Class",
+                        SlowSender.class.getName(),
+                        "Can-Retransform-Classes",
+                        "true",
+                        "Class-Path",
+                        location(SlowSender.class) + " " + location(AgentBuilder.class))
+                .forEach(manifest.getMainAttributes()::putValue);
+        Path agent = folder.resolve("slow-sender.jar");
+        new JarOutputStream(Files.newOutputStream(agent), manifest).close();
+        ByteBuddyAgent.attach(agent.toFile(), Long.toString(pid));
+    }
+
+    /** Called by the JVM that {@link #startIn} attaches to. */
+    public static void agentmain(String arguments, Instrumentation instrumentation) {
+        start(instrumentation);
+    }
+
+    private static String location(Class<?> type) {
+        return type.getProtectionDomain().getCodeSource().getLocation().toString();
+    }
+
+    private static SlowSender start(Instrumentation instrumentation) {
         ResettableClassFileTransformer pause = new AgentBuilder.Default()
                 .disableClassFormatChanges()
                 .with(AgentBuilder.RedefinitionStrategy.RETRANSFORMATION)

@@ -1,7 +1,5 @@
 package io.outboxcdc.monitor.read;
 
-import java.util.concurrent.ConcurrentHashMap;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
@@ -21,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.StreamSupport;
 
 /** Reads a Connect cluster: all connectors in one request, and the offsets of those that are watched. Not thread-safe. */
@@ -53,8 +52,9 @@ public final class ConnectReader {
     public ConnectReader(ConnectTarget target, Duration bound) {
         this.target = target;
         this.client = new ConnectClient(target.url(), target.user(), target.password(), bound);
-ConnectClient patient = new ConnectClient(target.url(), target.user(), target.password(), bound.plus(FOR_OFFSETS));
-this.requests = new OffsetRequests(target.url(), bound, connector -> offset(patient, connector));
+        ConnectClient patient =
+                new ConnectClient(target.url(), target.user(), target.password(), bound.plus(FOR_OFFSETS));
+        this.requests = new OffsetRequests(target.url(), bound, connector -> offset(patient, connector));
     }
 
     /** All connectors by name, with freshly requested offsets. */
@@ -66,8 +66,11 @@ this.requests = new OffsetRequests(target.url(), bound, connector -> offset(pati
     public Reading<Map<String, ConnectorFacts>> read(Map<String, SlotPosition> slots) {
         try {
             JsonNode all = client.connectors();
-            List<ConnectorFacts> watched = target.connectors().stream().filter(all::has).map(name -> facts(name, all.path(name), NOT_WATCHED)).toList();
-Map<String, Reading<Optional<StoredOffset>>> offsets = requests.read(watched, slots);
+            List<ConnectorFacts> watched = target.connectors().stream()
+                    .filter(all::has)
+                    .map(name -> facts(name, all.path(name), NOT_WATCHED))
+                    .toList();
+            Map<String, Reading<Optional<StoredOffset>>> offsets = requests.read(watched, slots);
             Map<String, ConnectorFacts> found = new HashMap<>();
             all.properties()
                     .forEach(connector -> found.put(
@@ -135,16 +138,16 @@ Map<String, Reading<Optional<StoredOffset>>> offsets = requests.read(watched, sl
     }
 
     private Reading<Optional<StoredOffset>> offset(ConnectClient patient, ConnectorFacts connector) {
-String name = connector.name();
-String prefix = connector.config().getOrDefault(PREFIX, "");
-try {
-JsonNode answer = patient.get(ConnectClient.path(name) + "/offsets");
+        String name = connector.name();
+        String prefix = connector.config().getOrDefault(PREFIX, "");
+        try {
+            JsonNode answer = patient.get(ConnectClient.path(name) + "/offsets");
             if (prefix.contains(REFERENCE)) {
                 farthest(answer).ifPresent(found -> prefixes.put(name, found));
             }
             return Reading.known(stored(answer, prefixes.getOrDefault(name, prefix)));
         } catch (ConnectRestException e) {
-return Reading.unknown(String.valueOf(e.getMessage()));
+            return Reading.unknown(String.valueOf(e.getMessage()));
         }
     }
 

@@ -5,9 +5,10 @@ import io.outboxcdc.monitor.core.Gap;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.Reading;
 import io.outboxcdc.monitor.core.StoredOffset;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Spares requests for one connector's offset, each of which makes an exactly-once worker read the whole offsets topic.
@@ -40,7 +41,8 @@ final class OffsetCache {
     private record Answer(Context context, Optional<StoredOffset> offset, long nanos, long tookNanos) {
 
         boolean coversSlot() {
-            return offset.flatMap(StoredOffset::farthest).isPresent() && Gap.between(context.slot.confirmed(), offset).isEmpty();
+            return offset.flatMap(StoredOffset::farthest).isPresent()
+                    && Gap.between(context.slot.confirmed(), offset).isEmpty();
         }
     }
 
@@ -74,8 +76,10 @@ final class OffsetCache {
                 || nanos - last.nanos > lifetime(nanos, now)) {
             return Optional.empty();
         }
-        boolean overtaken = last.coversSlot() && Gap.between(confirmed, last.offset).isPresent();
-        return Optional.of(Reading.known(overtaken ? Optional.of(new StoredOffset(confirmed, confirmed, confirmed)) : last.offset));
+        boolean overtaken =
+                last.coversSlot() && Gap.between(confirmed, last.offset).isPresent();
+        return Optional.of(Reading.known(
+                overtaken ? Optional.of(new StoredOffset(confirmed, confirmed, confirmed)) : last.offset));
     }
 
     private long lifetime(long nanos, Context now) {

@@ -3,6 +3,8 @@ package io.outboxcdc.monitor.read;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.Reading;
 import io.outboxcdc.monitor.core.StoredOffset;
+import org.jspecify.annotations.Nullable;
+
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,9 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * Requests the offsets of a cluster's connectors one at a time, and only those that are not cached. A request that outlasts its
@@ -46,18 +47,22 @@ final class OffsetRequests {
     }
 
     /** By connector name. The cache is used only for connectors that have an entry in {@code slots}. */
-    Map<String, Reading<Optional<StoredOffset>>> read(List<ConnectorFacts> connectors, Map<String, SlotPosition> slots) {
+    Map<String, Reading<Optional<StoredOffset>>> read(
+            List<ConnectorFacts> connectors, Map<String, SlotPosition> slots) {
         long begin = System.nanoTime();
         collect(Duration.ZERO);
         List<ConnectorFacts> inTurn = new ArrayList<>(connectors);
         inTurn.sort(Comparator.comparing(connector -> turns.getOrDefault(connector.name(), 0L)));
         Map<String, Reading<Optional<StoredOffset>>> offsets = new HashMap<>();
         for (ConnectorFacts connector : inTurn) {
-            var context = new OffsetCache.Context(connector, slots.getOrDefault(connector.name(), SlotPosition.UNKNOWN));
-            offsets.put(connector.name(), cache(context)
-                    .get(begin, context)
-                    .filter(cached -> slots.containsKey(connector.name()))
-                    .orElseGet(() -> request(begin, context)));
+            var context =
+                    new OffsetCache.Context(connector, slots.getOrDefault(connector.name(), SlotPosition.UNKNOWN));
+            offsets.put(
+                    connector.name(),
+                    cache(context)
+                            .get(begin, context)
+                            .filter(cached -> slots.containsKey(connector.name()))
+                            .orElseGet(() -> request(begin, context)));
         }
         return offsets;
     }
@@ -68,13 +73,14 @@ final class OffsetRequests {
             return late;
         }
         turns.put(context.connector().name(), ++turn);
-        running = new Request(context, CompletableFuture.supplyAsync(
-                () -> new Response(connect.apply(context.connector()), System.nanoTime() - start),
-                work -> {
-                    Thread thread = new Thread(work, "slot-monitor-offsets");
-                    thread.setDaemon(true);
-                    thread.start();
-                }));
+        running = new Request(
+                context,
+                CompletableFuture.supplyAsync(
+                        () -> new Response(connect.apply(context.connector()), System.nanoTime() - start), work -> {
+                            Thread thread = new Thread(work, "slot-monitor-offsets");
+                            thread.setDaemon(true);
+                            thread.start();
+                        }));
         return collect(bound);
     }
 
@@ -86,7 +92,10 @@ final class OffsetRequests {
         try {
             Response response = request.response.get(wait.toNanos(), TimeUnit.NANOSECONDS);
             running = null;
-            response.offset.value().ifPresent(offset -> cache(request.context).put(System.nanoTime(), request.context, offset, response.tookNanos));
+            response.offset
+                    .value()
+                    .ifPresent(offset ->
+                            cache(request.context).put(System.nanoTime(), request.context, offset, response.tookNanos));
             return response.offset;
         } catch (ExecutionException e) {
             running = null;

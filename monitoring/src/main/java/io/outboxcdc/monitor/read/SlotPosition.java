@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.read;
 
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.SlotFacts;
+
 import java.util.Optional;
 
 /**

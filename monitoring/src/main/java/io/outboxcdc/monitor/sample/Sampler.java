@@ -1,6 +1,5 @@
 package io.outboxcdc.monitor.sample;
 
-import io.outboxcdc.monitor.read.SlotPosition;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.monitor.core.ConnectorFacts;
@@ -23,6 +22,7 @@ import io.outboxcdc.monitor.core.TimeLag;
 import io.outboxcdc.monitor.core.TimeSeries;
 import io.outboxcdc.monitor.read.ConnectTarget;
 import io.outboxcdc.monitor.read.DatabaseTarget;
+import io.outboxcdc.monitor.read.SlotPosition;
 import io.outboxcdc.monitor.sample.Snapshot.ClusterStatus;
 import io.outboxcdc.monitor.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.monitor.sample.Sources.ClusterReading;
@@ -161,10 +161,15 @@ public final class Sampler {
         Map<String, Map<String, SlotPosition>> positions = new HashMap<>();
         for (SlotTrack track : slots.values()) {
             ExpectedSlot slot = track.expected();
-            SlotPosition position = Optional.ofNullable(facts.get(slot.database())).flatMap(Reading::value)
-                    .map(server -> server.slots().get(slot.slot())).map(SlotPosition::of).orElse(SlotPosition.UNKNOWN);
-            slot.connector().ifPresent(connector -> positions.computeIfAbsent(connector.cluster(), unused -> new HashMap<>())
-                    .merge(connector.name(), position, SlotPosition::farther));
+            SlotPosition position = Optional.ofNullable(facts.get(slot.database()))
+                    .flatMap(Reading::value)
+                    .map(server -> server.slots().get(slot.slot()))
+                    .map(SlotPosition::of)
+                    .orElse(SlotPosition.UNKNOWN);
+            slot.connector()
+                    .ifPresent(connector -> positions
+                            .computeIfAbsent(connector.cluster(), unused -> new HashMap<>())
+                            .merge(connector.name(), position, SlotPosition::farther));
         }
         return positions;
     }

@@ -1,7 +1,6 @@
 package io.outboxcdc.monitor.sample;
 
 import io.outboxcdc.admin.kafka.KafkaCluster;
-import io.outboxcdc.monitor.read.SlotPosition;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.Debt;
@@ -20,6 +19,7 @@ import io.outboxcdc.monitor.read.GroupReader;
 import io.outboxcdc.monitor.read.KafkaReader;
 import io.outboxcdc.monitor.read.KafkaSettings;
 import io.outboxcdc.monitor.read.PostgresReader;
+import io.outboxcdc.monitor.read.SlotPosition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,6 +5,11 @@ import io.outboxcdc.monitor.core.Gap;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.Reading;
 import io.outboxcdc.monitor.core.StoredOffset;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -13,10 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -68,7 +70,8 @@ class OffsetCacheTest {
         stream(60);
         requests = 0;
 
-        List<Optional<Gap>> gaps = Stream.generate(() -> sample("RUNNING", 1, 60, 30)).limit(100).toList();
+        List<Optional<Gap>> gaps =
+                Stream.generate(() -> sample("RUNNING", 1, 60, 30)).limit(100).toList();
 
         assertThat(gaps.subList(5, 100)).allMatch(Optional::isPresent);
         assertThat(requests).isBetween(8, 10);
@@ -84,12 +87,15 @@ class OffsetCacheTest {
         });
         List<ConnectorFacts> connectors = List.of(connector("RUNNING"));
         for (int lsn = 10; lsn < 15; lsn++) {
-            assertThat(slow.read(connectors, Map.of("outbox", slot(1, lsn))).values()).singleElement().matches(offset -> offset.reason().isPresent());
+            assertThat(slow.read(connectors, Map.of("outbox", slot(1, lsn))).values())
+                    .singleElement()
+                    .matches(offset -> offset.reason().isPresent());
         }
 
         answer.complete(Reading.known(offset(10)));
 
-        await().untilAsserted(() -> assertThat(slow.read(connectors, Map.of("outbox", slot(1, 20)))).containsEntry("outbox", Reading.known(offset(20))));
+        await().untilAsserted(() -> assertThat(slow.read(connectors, Map.of("outbox", slot(1, 20))))
+                .containsEntry("outbox", Reading.known(offset(20))));
         assertThat(asked).hasValue(1);
     }
 
@@ -103,15 +109,23 @@ class OffsetCacheTest {
     private Optional<Gap> sample(String state, @Nullable Integer reader, long confirmed, long stored) {
         nanos += SECOND;
         var context = new OffsetCache.Context(connector(state), slot(reader, confirmed));
-        return Gap.between(context.slot().confirmed(), cache.get(nanos, context).flatMap(Reading::value).orElseGet(() -> {
-            requests++;
-            cache.put(nanos, context, offset(stored), SECOND);
-            return offset(stored);
-        }));
+        return Gap.between(
+                context.slot().confirmed(),
+                cache.get(nanos, context).flatMap(Reading::value).orElseGet(() -> {
+                    requests++;
+                    cache.put(nanos, context, offset(stored), SECOND);
+                    return offset(stored);
+                }));
     }
 
     private static ConnectorFacts connector(String state) {
-        return new ConnectorFacts("outbox", "", state, List.of(new ConnectorFacts.Task(0, state, Optional.empty())), Map.of(), Reading.unknown(""));
+        return new ConnectorFacts(
+                "outbox",
+                "",
+                state,
+                List.of(new ConnectorFacts.Task(0, state, Optional.empty())),
+                Map.of(),
+                Reading.unknown(""));
     }
 
     private static SlotPosition slot(@Nullable Integer reader, long confirmed) {

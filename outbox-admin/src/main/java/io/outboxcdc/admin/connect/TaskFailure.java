@@ -22,6 +22,7 @@ public record TaskFailure(String cause, boolean retriable) {
     private static final List<Pattern> PERMANENT = Stream.of(
                     "RecordTooLargeException",
                     COLLISION,
+                    "PostgreSQL cannot send a row",
                     "SerializationException",
                     "SchemaBuilderException",
                     "org\\.apache\\.kafka\\.connect\\.errors\\.DataException",

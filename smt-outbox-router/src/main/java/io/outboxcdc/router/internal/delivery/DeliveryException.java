@@ -1,0 +1,13 @@
+package io.outboxcdc.router.internal.delivery;
+
+import org.apache.kafka.connect.errors.ConnectException;
+
+/** Why the task cannot make progress. It has no cause, because tools show the innermost exception of a trace. */
+final class DeliveryException extends ConnectException {
+
+    private static final long serialVersionUID = 1L;
+
+    DeliveryException(String message) {
+        super(message);
+    }
+}

@@ -1,0 +1,150 @@
+package io.outboxcdc.router.internal.delivery;
+
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Future;
+
+/** Wraps the task's producer: commits only acknowledged records, counts pending writes, and names what Kafka rejects. */
+final class GuardedProducer {
+
+    private static final int LONGEST_ID = 64;
+
+    private final Producer<byte[], byte[]> producer;
+    private final PendingWrites pending;
+    private final BatchLimit batchLimit;
+    private final Optional<String> offsetsTopic;
+    private volatile @Nullable DeliveryException stall;
+    private volatile @Nullable DeliveryException rejection;
+
+    GuardedProducer(
+            Producer<byte[], byte[]> producer,
+            PendingWrites pending,
+            BatchLimit batchLimit,
+            Optional<String> offsetsTopic) {
+        this.producer = producer;
+        this.pending = pending;
+        this.batchLimit = batchLimit;
+        this.offsetsTopic = offsetsTopic;
+    }
+
+    /** A dynamic proxy, because the methods of {@link Producer} differ between Kafka versions. */
+    @SuppressWarnings("unchecked")
+    Producer<byte[], byte[]> proxy(Runnable onClose) {
+        return (Producer<byte[], byte[]>) Proxy.newProxyInstance(
+                Producer.class.getClassLoader(), new Class<?>[] {Producer.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("close")) {
+                        onClose.run();
+                    }
+                    try {
+                        return invoke(method, arguments);
+                    } catch (RuntimeException e) {
+                        throwIfStalled();
+                        throw Objects.requireNonNullElse(rejection, e);
+                    }
+                });
+    }
+
+    /** Fails the task from another thread. Closing the producer releases a blocked send or commit. */
+    void fail(DeliveryException cause) {
+        stall = cause;
+        producer.close(Duration.ZERO);
+    }
+
+    void throwIfStalled() {
+        DeliveryException cause = stall;
+        if (cause != null) {
+            throw cause;
+        }
+    }
+
+    @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"}) // the proxy returns the future
+    private @Nullable Object invoke(Method method, Object[] arguments) throws Throwable {
+        if (method.getName().equals("send") && arguments.length == 2) {
+            return send((ProducerRecord<byte[], byte[]>) arguments[0], (Callback) arguments[1]);
+        }
+        if (method.getName().equals("commitTransaction")) {
+            commit();
+            return null;
+        }
+        try {
+            return method.invoke(producer, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+
+    private Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+        if (batchLimit.startsNewBatch(record)) {
+            producer.flush();
+        }
+        PendingWrites.Counter write = pending.start(record.topic());
+        try {
+            return producer.send(record, (metadata, error) -> {
+                write.finish();
+                // With errors.tolerance=all, Connect would skip the records that fail() aborts.
+                if (stall == null) {
+                    callback.onCompletion(metadata, error == null ? null : explained(record, error));
+                }
+            });
+        } catch (RuntimeException e) {
+            write.finish();
+            throw e;
+        }
+    }
+
+    /**
+     * The producer's I/O thread checks for unsent records and takes the next transactional request in two steps. With transaction
+     * version 2, a send and a commit between the two let the commit overtake the record. After a flush there is nothing to overtake.
+     */
+    private void commit() {
+        PendingWrites.Counter write = pending.start(offsetsTopic.orElseThrow());
+        try {
+            producer.flush();
+            throwIfStalled();
+            producer.commitTransaction();
+        } finally {
+            write.finish();
+        }
+    }
+
+    private Exception explained(ProducerRecord<byte[], byte[]> record, Exception error) {
+        if (!(error instanceof RecordTooLargeException
+                || error instanceof RecordBatchTooLargeException
+                || error instanceof InvalidRecordException
+                || error instanceof InvalidTimestampException)) {
+            return error;
+        }
+        DeliveryException explained = new DeliveryException("Kafka rejected " + name(record) + " for topic "
+                + record.topic() + " (" + error
+                + "). Relax the limit, or grant DescribeConfigs on the topic so that the"
+                + " router can dead-letter such rows. Then restart the task.");
+        // The rest of a transaction is aborted with the same error.
+        if (rejection == null && offsetsTopic.isPresent()) {
+            rejection = explained;
+        }
+        return Objects.requireNonNullElse(rejection, explained);
+    }
+
+    private static String name(ProducerRecord<byte[], byte[]> record) {
+        Header id = record.headers().lastHeader("id");
+        return id == null || id.value() == null || id.value().length > LONGEST_ID
+                ? "a record"
+                : "event " + new String(id.value(), StandardCharsets.UTF_8).replaceAll("\\p{C}", "?");
+    }
+}

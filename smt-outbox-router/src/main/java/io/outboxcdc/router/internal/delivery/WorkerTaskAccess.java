@@ -1,0 +1,80 @@
+package io.outboxcdc.router.internal.delivery;
+
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.connect.source.SourceTask;
+import org.apache.kafka.connect.source.SourceTaskContext;
+
+import java.lang.reflect.Field;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reaches the producer that the worker created for this task. Connect has no hook between writing an offset and committing it, and
+ * none for a blocked send, so this uses private fields, which are the same in Connect 3.7 to 4.3.
+ */
+record WorkerTaskAccess(Object workerTask) {
+
+    static WorkerTaskAccess of(SourceTask task, SourceTaskContext context) throws ReflectiveOperationException {
+        Map<?, ?> tasks = (Map<?, ?>) read(context, "configState", "configTransformer", "worker", "tasks");
+        Object workerTask = tasks.get(read(context, "id"));
+        if (workerTask == null || !task.equals(read(workerTask, "task"))) {
+            throw new IllegalStateException("the worker no longer runs this task");
+        }
+        return new WorkerTaskAccess(workerTask);
+    }
+
+    @SuppressWarnings("unchecked") // as Connect declares it
+    Producer<byte[], byte[]> producer() throws ReflectiveOperationException {
+        return (Producer<byte[], byte[]>) read(workerTask, "producer");
+    }
+
+    void replaceProducer(Producer<byte[], byte[]> producer) throws ReflectiveOperationException {
+        // Connect reports a failed offset write in preference to the failed commit, so that has to give the cause too.
+        if (transactionalOffsetsTopic().isPresent()) {
+            Object store = ((Optional<?>) read(workerTask, "offsetStore", "connectorStore"))
+                    .orElseThrow(IllegalStateException::new);
+            Object log = read(store, "offsetLog");
+            Field offsetsProducer = field(log, "producer");
+            field(workerTask, "producer").set(workerTask, producer);
+            offsetsProducer.set(log, Optional.of(producer));
+        } else {
+            field(workerTask, "producer").set(workerTask, producer);
+        }
+    }
+
+    AbstractConfig producerConfig() throws ReflectiveOperationException {
+        return (AbstractConfig) read(workerTask, "producer", "producerConfig");
+    }
+
+    /** Empty unless the task's own producer writes the offsets, as it does with exactly-once. */
+    Optional<String> transactionalOffsetsTopic() throws ReflectiveOperationException {
+        return producerConfig().getString(ProducerConfig.TRANSACTIONAL_ID_CONFIG) == null
+                ? Optional.empty()
+                : Optional.of((String) read(workerTask, "offsetStore", "primaryOffsetsTopic"));
+    }
+
+    private static Object read(Object root, String... path) throws ReflectiveOperationException {
+        Object value = root;
+        for (String name : path) {
+            value = field(value, name).get(value);
+            if (value == null) {
+                throw new IllegalStateException(name + " is not set");
+            }
+        }
+        return value;
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                if (field.getName().equals(name)) {
+                    field.setAccessible(true);
+                    return field;
+                }
+            }
+        }
+        throw new NoSuchFieldException(owner.getClass().getName() + "." + name);
+    }
+}

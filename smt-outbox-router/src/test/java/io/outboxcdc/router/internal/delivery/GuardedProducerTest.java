@@ -1,0 +1,59 @@
+package io.outboxcdc.router.internal.delivery;
+
+import io.outboxcdc.router.internal.topic.TopicCatalog;
+import org.apache.kafka.clients.producer.MockProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Test;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class GuardedProducerTest {
+
+    private final MockProducer<byte[], byte[]> kafka =
+            new MockProducer<>(false, null, new ByteArraySerializer(), new ByteArraySerializer());
+    private final GuardedProducer guarded = new GuardedProducer(
+            kafka, new PendingWrites(), new BatchLimit(16_384, new TopicCatalog()), Optional.empty());
+    private final Producer<byte[], byte[]> producer = guarded.proxy(() -> {});
+    private final List<Exception> completions = new ArrayList<>();
+
+    @Test
+    void aRejectionNamesTopicAndEvent() {
+        assertThat(send()).isNotDone();
+
+        kafka.errorNext(new RecordTooLargeException("too large"));
+
+        assertThat(completions.get(0))
+                .hasMessageContainingAll("outbox.event.order", "e-17?", "RecordTooLargeException");
+    }
+
+    @Test
+    void recordsAbortedByAStallAreNeverReportedAsComplete() {
+        Future<RecordMetadata> aborted = send();
+        DeliveryException stall = new DeliveryException("stalled");
+
+        guarded.fail(stall);
+        kafka.errorNext(new KafkaException("closed forcefully"));
+
+        assertThat(aborted).isDone();
+        assertThat(completions).isEmpty();
+        assertThatThrownBy(() -> send().get()).isSameAs(stall);
+    }
+
+    private Future<RecordMetadata> send() {
+        ProducerRecord<byte[], byte[]> record = new ProducerRecord<>("outbox.event.order", new byte[1]);
+        record.headers().add("id", "e-17\n".getBytes(StandardCharsets.UTF_8));
+        return producer.send(record, (metadata, error) -> completions.add(error));
+    }
+}
