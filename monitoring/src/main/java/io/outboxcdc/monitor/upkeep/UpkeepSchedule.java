@@ -70,7 +70,7 @@ public final class UpkeepSchedule implements AutoCloseable {
         threads.shutdownNow();
         try {
             if (!threads.awaitTermination(CONNECT_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("A round of upkeep is still running; the step that it is in may be undone.");
+                LOG.warn("Maintenance is still running; its current step may be rolled back.");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -126,7 +126,7 @@ public final class UpkeepSchedule implements AutoCloseable {
             long forgotten = InboxRetention.of(dataSource(target), consumer, target.inboxWindow(), target.inbox())
                     .forget();
             if (forgotten > 0) {
-                LOG.info("The {}: forgot {} claims of consumer {}", target, forgotten, consumer);
+                LOG.info("The {}: deleted {} claims of consumer {}", target, forgotten, consumer);
             }
         }
     }

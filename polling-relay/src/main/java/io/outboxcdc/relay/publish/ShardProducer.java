@@ -119,7 +119,7 @@ final class ShardProducer implements AutoCloseable {
             } catch (ExecutionException e) {
                 // It is done; what became of it is asked when all of them are.
             } catch (java.util.concurrent.TimeoutException e) {
-                throw new UnansweredException("Kafka has not taken a batch for " + patience.toSeconds() + " s", e);
+                throw new UnansweredException("Kafka has not accepted a batch for " + patience.toSeconds() + " s", e);
             } catch (InterruptedException e) {
                 throw new InterruptException(e);
             }
@@ -135,7 +135,7 @@ final class ShardProducer implements AutoCloseable {
             } catch (TimeoutException e) {
                 if (tries == COMMIT_TRIES) {
                     throw new UnansweredException(
-                            "Kafka did not say whether a transaction was committed: " + e.getMessage(), e);
+                            "The outcome of a Kafka transaction is unknown: " + e.getMessage(), e);
                 }
             }
         }

@@ -132,7 +132,7 @@ final class ShardSession implements AutoCloseable {
                         connection, context.table(), context.configuration().columns(), problems)
                 .orElseThrow(() -> new SQLException("The outbox was altered: " + String.join("; ", problems)));
         if (layout.shards() != context.layout().shards()) {
-            throw new SQLException("The outbox has other shards than when this instance was started");
+            throw new SQLException("The number of shards has changed since this instance started");
         }
         return layout;
     }
@@ -158,11 +158,11 @@ final class ShardSession implements AutoCloseable {
         }
         if (!ShardTable.batch(connection, context.table(), lease).equals(OptionalLong.of(number))) {
             // Published with this number again, what comes next would look as if it were marked.
-            throw new SQLException("The session before has marked its last batch just now");
+            throw new SQLException("The previous session has just marked its last batch");
         }
         LOG.warn(
-                "Shard {}: batch {} is the last in Kafka and does not follow batch {}, the last in the database, or has"
-                        + " other events. Was one of them restored or exchanged? What is not marked is published.",
+                "Shard {}: Kafka's last batch {} does not follow the database's last batch {}, or has different"
+                        + " events. Was either restored or replaced? Unmarked events will be published.",
                 shard,
                 note.number(),
                 number);

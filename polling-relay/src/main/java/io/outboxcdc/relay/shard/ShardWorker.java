@@ -98,7 +98,7 @@ final class ShardWorker implements Runnable {
                 long begin = System.nanoTime();
                 try (Session session = open()) {
                     if (session.isLost()) {
-                        LOG.info("Shard {} is another instance's now", lease.shard());
+                        LOG.info("Shard {} was taken over by another instance", lease.shard());
                         return;
                     }
                     publish(session.get());
@@ -194,7 +194,7 @@ final class ShardWorker implements Runnable {
             ShardTable.release(connection, context.table(), lease);
         } catch (SQLException e) {
             LOG.warn(
-                    "Shard {} is not given back, others take it when the lease is over: {}",
+                    "Failed to release shard {}; another instance takes it when the lease expires: {}",
                     lease.shard(),
                     e.toString());
         }

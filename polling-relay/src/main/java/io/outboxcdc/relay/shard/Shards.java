@@ -58,7 +58,7 @@ public final class Shards implements AutoCloseable {
             answering = true;
         } catch (SQLException | RuntimeException | OutOfMemoryError e) {
             answering = false;
-            LOG.warn("Leases are not prolonged: {}", e.toString());
+            LOG.warn("Failed to renew leases: {}", e.toString());
             disconnect();
         }
     }
@@ -96,7 +96,7 @@ public final class Shards implements AutoCloseable {
         } else if (working.size() < share && !closed) {
             // Those that have lost their lease may hang for a while, in a call to Kafka that nobody answers.
             for (Lease lease : table.claim(share - working.size())) {
-                LOG.info("Shard {} is ours, epoch {}", lease.shard(), lease.epoch());
+                LOG.info("Acquired shard {}, epoch {}", lease.shard(), lease.epoch());
                 workers.put(lease.shard(), ShardWorker.start(context, lease));
             }
             if (closed) {
@@ -113,7 +113,7 @@ public final class Shards implements AutoCloseable {
             workers.values().forEach(ShardWorker::stop);
             throw new IllegalStateException("the outbox has " + shards + " shards, and had "
                     + context.layout().shards()
-                    + " when this instance was started; it publishes nothing until it is started anew");
+                    + " when this instance was started; it publishes nothing until it is restarted");
         }
     }
 
@@ -138,7 +138,7 @@ public final class Shards implements AutoCloseable {
                     .set(
                             RelayMetric.LAG_SECONDS,
                             Math.max(unknown, context.counts().get(RelayMetric.LAG_SECONDS)));
-            LOG.warn("How late events are is not known: {}", e.toString());
+            LOG.warn("Failed to measure the lag: {}", e.toString());
         }
     }
 
@@ -163,8 +163,8 @@ public final class Shards implements AutoCloseable {
             takenOver = now;
             LOG.info(
                     now
-                            ? "New events are another publisher's: outbox.published_at has a default"
-                            : "New events are ours: outbox.published_at has no default any more");
+                            ? "New events belong to another publisher: outbox.published_at has a default"
+                            : "The relay now publishes new events: outbox.published_at no longer has a default");
         }
     }
 
@@ -184,7 +184,7 @@ public final class Shards implements AutoCloseable {
             try {
                 current.close();
             } catch (SQLException e) {
-                LOG.debug("A broken connection did not close.", e);
+                LOG.debug("Failed to close a broken connection.", e);
             }
         }
     }
@@ -205,7 +205,7 @@ public final class Shards implements AutoCloseable {
                             context.configuration().lease())
                     .leave();
         } catch (SQLException e) {
-            LOG.warn("Others notice the end of this instance when its lease is over: {}", e.toString());
+            LOG.warn("Failed to deregister; other instances take over when the lease expires: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
