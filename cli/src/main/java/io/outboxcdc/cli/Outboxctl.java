@@ -8,8 +8,10 @@ import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.cli.consume.ConsumeCommand;
 import io.outboxcdc.cli.demo.DemoCommand;
 import io.outboxcdc.cli.deploy.DeployCommand;
+import io.outboxcdc.cli.find.FindCommand;
 import io.outboxcdc.cli.init.InitCommand;
 import io.outboxcdc.cli.maintain.MaintainCommand;
+import io.outboxcdc.cli.replay.ReplayCommand;
 import io.outboxcdc.cli.slot.SlotCommand;
 import io.outboxcdc.cli.tail.TailCommand;
 import io.outboxcdc.cli.up.UpCommand;
@@ -53,6 +55,8 @@ import java.util.regex.Pattern;
             InitCommand.class,
             DeployCommand.class,
             TailCommand.class,
+            FindCommand.class,
+            ReplayCommand.class,
             ConsumeCommand.class,
             VerifyCommand.class,
             BenchCommand.class,

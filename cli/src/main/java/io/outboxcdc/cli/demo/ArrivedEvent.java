@@ -28,18 +28,17 @@ public record ArrivedEvent(
         Instant recordTime,
         long receivedNanos) {
 
-    private static final String ID_HEADER = "id";
-    private static final String TYPE_HEADER = "eventType";
-    private static final String REASON_HEADER = "outbox.error.reason";
+    /** The event type header of the shipped configuration. */
+    public static final String TYPE_HEADER = "eventType";
 
-    static ArrivedEvent of(ConsumerRecord<String, ?> record, long receivedNanos) {
+    public static ArrivedEvent of(ConsumerRecord<String, ?> record, String typeHeader, long receivedNanos) {
         return new ArrivedEvent(
                 record.topic(),
                 record.partition(),
-                HeaderText.of(record.headers(), ID_HEADER),
-                Optional.ofNullable(record.key()),
-                HeaderText.of(record.headers(), TYPE_HEADER),
-                HeaderText.of(record.headers(), REASON_HEADER),
+                HeaderText.of(record.headers(), HeaderText.ID),
+                Optional.ofNullable(record.key()).map(HeaderText::unwrap),
+                HeaderText.of(record.headers(), typeHeader),
+                HeaderText.of(record.headers(), HeaderText.ERROR_REASON),
                 Instant.ofEpochMilli(record.timestamp()),
                 receivedNanos);
     }

@@ -3,19 +3,23 @@ package io.outboxcdc.cli.demo;
 import io.outboxcdc.cli.topics.EventTopics;
 import io.outboxcdc.cli.topics.TopicReading;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.WakeupException;
-import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
@@ -25,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Reads every event topic and the dead-letter topic, as a {@code read_committed} consumer does, until it is closed; a
@@ -50,9 +55,6 @@ public final class EventReader implements AutoCloseable {
         private @Nullable Map<TopicPartition, Long> ends;
     }
 
-    /** Payloads are left where they are. */
-    private static final Deserializer<byte[]> NOT_LOOKED_AT = (topic, data) -> new byte[0];
-
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** How often to look for new topics: at first somebody waits for the first event, later a large cluster is spared. */
@@ -64,7 +66,7 @@ public final class EventReader implements AutoCloseable {
     private final Properties client;
     private final EventTopics topics;
     private final KafkaConsumer<String, byte[]> consumer;
-    private final Consumer<ArrivedEvent> listener;
+    private final ObjLongConsumer<ConsumerRecord<String, byte[]>> listener;
     private final Thread thread = new Thread(this::run, "event-reader");
     private final CountDownLatch closing = new CountDownLatch(1);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -77,7 +79,7 @@ public final class EventReader implements AutoCloseable {
             Properties client,
             EventTopics topics,
             KafkaConsumer<String, byte[]> consumer,
-            Consumer<ArrivedEvent> listener) {
+            ObjLongConsumer<ConsumerRecord<String, byte[]>> listener) {
         this.client = client;
         this.topics = topics;
         this.consumer = consumer;
@@ -101,21 +103,35 @@ public final class EventReader implements AutoCloseable {
      */
     public static EventReader start(
             Properties client, EventTopics topics, boolean fromBeginning, Consumer<ArrivedEvent> listener) {
+        return startAt(
+                client,
+                topics,
+                fromBeginning ? Optional.of(Instant.EPOCH) : Optional.empty(),
+                (record, nanos) -> listener.accept(ArrivedEvent.of(record, ArrivedEvent.TYPE_HEADER, nanos)));
+    }
+
+    /** Starts at a record time, or without one at the end. The listener gets whole records, and the {@link System#nanoTime} of their poll. */
+    public static EventReader startAt(
+            Properties client,
+            EventTopics topics,
+            Optional<Instant> since,
+            ObjLongConsumer<ConsumerRecord<String, byte[]>> listener) {
         Properties settings = TopicReading.settings(client);
         settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, "50");
         KafkaConsumer<String, byte[]> consumer;
         try {
-            consumer = new KafkaConsumer<>(settings, new StringDeserializer(), NOT_LOOKED_AT);
+            consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new ByteArrayDeserializer());
         } catch (KafkaException e) {
             throw new ReaderFailure(TopicReading.failure(client, e), e);
         }
         EventReader reader = new EventReader(client, topics, consumer, listener);
         try {
             reader.beginWithPartitions();
-            if (!fromBeginning) {
+            if (since.map(Instant.EPOCH::isBefore).orElse(true)) {
                 consumer.seekToEnd(consumer.assignment());
                 // Seeking is lazy; what is committed after this method must lie behind the position.
                 consumer.assignment().forEach(consumer::position);
+                since.ifPresent(reader::seek);
             }
         } catch (KafkaException e) {
             consumer.close();
@@ -123,6 +139,16 @@ public final class EventReader implements AutoCloseable {
         }
         reader.thread.start();
         return reader;
+    }
+
+    private void seek(Instant time) {
+        Map<TopicPartition, Long> times = new HashMap<>();
+        consumer.assignment().forEach(partition -> times.put(partition, time.toEpochMilli()));
+        consumer.offsetsForTimes(times).forEach((partition, first) -> {
+            if (first != null) {
+                consumer.seek(partition, first.offset());
+            }
+        });
     }
 
     private void beginWithPartitions() {
@@ -152,15 +178,21 @@ public final class EventReader implements AutoCloseable {
      * @throws ReaderFailure when the reader has stopped, since Kafka refuses it
      */
     public boolean awaitCaughtUp(Duration atMost) throws InterruptedException {
-        CatchUp wanted = new CatchUp();
-        catchUp = wanted;
+        CompletableFuture<Void> reached = caughtUp();
         try {
-            CompletableFuture.anyOf(wanted.reached, ended).get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+            CompletableFuture.anyOf(reached, ended).get(atMost.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
             return false;
         }
         check();
-        return wanted.reached.isDone();
+        return reached.isDone();
+    }
+
+    /** Completes when the listener has received every record that was committed before this call. */
+    public CompletableFuture<Void> caughtUp() {
+        CatchUp wanted = new CatchUp();
+        catchUp = wanted;
+        return wanted.reached;
     }
 
     @Override
@@ -198,7 +230,7 @@ public final class EventReader implements AutoCloseable {
             } else {
                 ConsumerRecords<String, byte[]> records = consumer.poll(POLL);
                 long received = System.nanoTime();
-                records.forEach(record -> listener.accept(ArrivedEvent.of(record, received)));
+                records.forEach(record -> listener.accept(record, received));
             }
             tellWhoWaitsForTheEnd();
         } catch (RetriableException e) {

@@ -26,6 +26,42 @@ public final class Guards {
 
     /** The problems of a deed to the slot {@code name}; none when it may be done. */
     public static List<String> problems(String name, Situation situation, Deed deed, Loss loss) {
+        List<String> problems = new ArrayList<>(ofTarget(name, situation, deed, loss));
+        if (situation.slot().map(Slot::logical).orElse(true)) {
+            problems.addAll(unlessIdle(name, situation));
+            if (deed instanceof Deed.Recreate) {
+                situation
+                        .delivered()
+                        .ifPresent(offset ->
+                                problems.add(staleOffset(situation, offset, "which is invalid for a new slot")));
+            }
+        }
+        return problems;
+    }
+
+    /** The problems that {@code slot recover} does not solve by stopping the connector and deleting its offsets. */
+    static List<String> beforeRecovery(String name, Situation situation) {
+        return ofTarget(name, situation, new Deed.Recreate(Optional.empty()), Loss.NONE);
+    }
+
+    /** Empty if the connector is stopped and no client holds the slot. */
+    static List<String> unlessIdle(String name, Situation situation) {
+        List<String> problems = new ArrayList<>();
+        situation
+                .reader()
+                .filter(reader -> !reader.isStopped())
+                .ifPresent(reader -> problems.add("connector " + reader.name() + " is " + reader.state() + " with "
+                        + reader.tasks() + " task(s). " + howToStop(reader)));
+        situation
+                .slot()
+                .flatMap(Slot::reader)
+                .ifPresent(pid -> problems.add("slot " + name + " is in use by process " + pid
+                        + ". Stop that client. A dead client is disconnected after wal_sender_timeout, or by SELECT"
+                        + " pg_terminate_backend(" + pid + ")."));
+        return problems;
+    }
+
+    private static List<String> ofTarget(String name, Situation situation, Deed deed, Loss loss) {
         if (situation.slot().filter(slot -> !slot.logical()).isPresent()) {
             return List.of("slot " + name
                     + " is a physical slot, which belongs to a standby. Start the standby, or if it is gone for good: SELECT pg_drop_replication_slot('"
@@ -77,10 +113,6 @@ public final class Guards {
                         + situation.server().end()
                         + ": it reads another server, or this one was restored. Find out which, or delete the offset: DELETE"
                         + " /connectors/" + reader.name() + "/offsets"));
-        if (!reader.isStopped()) {
-            problems.add("connector " + reader.name() + " is " + reader.state() + " with " + reader.tasks()
-                    + " task(s). " + howToStop(reader));
-        }
     }
 
     private void slot(Deed deed) {
@@ -97,10 +129,7 @@ public final class Guards {
             problems.add("slot " + name + " belongs to database " + slot.database() + ", not to "
                     + situation.server().database() + ". Connect to that one.");
         }
-        slot.reader()
-                .ifPresent(pid -> problems.add("slot " + name + " is in use by process " + pid
-                        + ". Stop that client. A dead client is disconnected after wal_sender_timeout, or by SELECT"
-                        + " pg_terminate_backend(" + pid + ")."));
+
         if (slot.copy()) {
             problems.add("slot " + name + " is synchronized from the primary. Run the command there.");
         }
@@ -126,7 +155,10 @@ public final class Guards {
             problems.add(
                     "the WAL ends at " + situation.server().end() + ", before " + to + ". Choose an earlier position.");
         }
-        situation.delivered().filter(to::isAfter).ifPresent(offset -> forget(offset, "which is before the target"));
+        situation
+                .delivered()
+                .filter(to::isAfter)
+                .ifPresent(offset -> problems.add(staleOffset(situation, offset, "which is before the target")));
     }
 
     private void recreate(Deed.Recreate deed) {
@@ -138,7 +170,6 @@ public final class Guards {
         if (deed.sendAgainSince().isPresent() && situation.publication().isEmpty()) {
             problems.add("the publication of slot " + name + " is unknown. Pass --connect-url.");
         }
-        situation.delivered().ifPresent(offset -> forget(offset, "which is invalid for a new slot"));
     }
 
     /** Upkeep would take the events that are to be sent again for delivered ones. */
@@ -151,10 +182,10 @@ public final class Guards {
     }
 
     /** A connector that finds its slot beyond its offset fails, or skips in silence: both were seen. */
-    private void forget(Lsn offset, String why) {
+    private static String staleOffset(Situation situation, Lsn offset, String why) {
         String connector = situation.reader().map(Reader::name).orElse("");
-        problems.add("Kafka Connect stores offset " + offset + " for connector " + connector + ", " + why
+        return "Kafka Connect stores offset " + offset + " for connector " + connector + ", " + why
                 + ": at its next start the connector would fail or silently skip events. Delete it while the connector is"
-                + " stopped: DELETE /connectors/" + connector + "/offsets");
+                + " stopped: DELETE /connectors/" + connector + "/offsets";
     }
 }

@@ -10,5 +10,10 @@ import picocli.CommandLine.Command;
             "advance, drop and recreate need a stopped connector, and are dry runs until --confirm repeats the slot's name."
         },
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {SlotAdvanceCommand.class, SlotDropCommand.class, SlotRecreateCommand.class})
+        subcommands = {
+            SlotRecoverCommand.class,
+            SlotAdvanceCommand.class,
+            SlotDropCommand.class,
+            SlotRecreateCommand.class
+        })
 public final class SlotCommand {}

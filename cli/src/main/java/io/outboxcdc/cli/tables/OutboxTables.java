@@ -103,7 +103,7 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
         if (topics.origin() == EventTopics.Origin.GIVEN) {
             return topics;
         }
-        List<MappedTable> tables = selected(connection);
+        List<MappedTable> tables = sharingIds(connection);
         if (topics.origin() == EventTopics.Origin.ROUTER && tables.stream().allMatch(MappedTable::hasUuids)) {
             return topics;
         }

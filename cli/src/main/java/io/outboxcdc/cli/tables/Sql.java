@@ -2,10 +2,12 @@ package io.outboxcdc.cli.tables;
 
 import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.cli.console.CommandFailure;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -75,5 +77,16 @@ public final class Sql {
 
     public static boolean tracksCommitTimes(Connection connection) throws SQLException {
         return isTrue(connection, "SELECT current_setting('track_commit_timestamp')::boolean");
+    }
+
+    /** Keeps two runs of a command apart until the session ends. Waits briefly, because the session of a killed run can linger. */
+    public static void lockSession(Connection connection, String command) throws SQLException, InterruptedException {
+        long deadline = System.nanoTime() + Duration.ofSeconds(15).toNanos();
+        while (!isTrue(connection, "SELECT pg_try_advisory_lock(hashtextextended(?, 0))", "outboxctl " + command)) {
+            if (System.nanoTime() > deadline) {
+                throw new CommandFailure("Another outboxctl " + command + " is running. Wait for it to finish.");
+            }
+            Thread.sleep(200);
+        }
     }
 }

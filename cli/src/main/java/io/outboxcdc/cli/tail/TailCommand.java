@@ -1,14 +1,19 @@
 package io.outboxcdc.cli.tail;
 
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Router;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.PipelineArguments;
+import io.outboxcdc.cli.arguments.TimeOption;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.demo.ArrivedEvent;
 import io.outboxcdc.cli.demo.EventReader;
-import io.outboxcdc.cli.demo.LiveTable;
+import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.cli.topics.EventTopics;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.jspecify.annotations.Nullable;
@@ -18,34 +23,29 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-
-/** Shows what goes through a pipeline. */
+/** Shows the events of a pipeline. */
 @Command(
         name = "tail",
         description = {
-            "Shows the events of a running pipeline as they arrive in Kafka, until Ctrl-C; of a dead letter the reason in"
-                    + " place of the type. Payloads are not shown.",
-            "The time is that of the record: when the connector read the event, unless the row's own time is published."
-                    + " The last column says how many milliseconds it took from then until here, unless it was there before.",
-            "Joins no consumer group; needs DESCRIBE and READ on the topics."
-        })
+            "Shows events as they arrive in Kafka. For a dead letter, the type column shows the reason.",
+            "The time is the record's timestamp. The last column is the latency from that time, for new events.",
+            "Joins no consumer group. Needs DESCRIBE and READ on the topics."
+        },
+        footer = {"Example:", "  outboxctl tail --since 1h --aggregate-id 42 --payload --exit"})
 public final class TailCommand implements Callable<Integer> {
-
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration STALL = Duration.ofMinutes(1);
 
     private final Interruption interruption;
-    private final Instant begin = Instant.now();
-    private final ZoneId zone = ZoneId.systemDefault();
+    private final AtomicLong left = new AtomicLong();
+    private volatile long lastRecordNanos;
 
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
@@ -56,11 +56,34 @@ public final class TailCommand implements Callable<Integer> {
     @Mixin
     private TopicArguments topics = new TopicArguments();
 
-    @Option(names = "--from-beginning", description = "Begin with the oldest event that the topics hold.")
+    @Mixin
+    private TailFilter filter = new TailFilter();
+
+    @Mixin
+    private CommandOutput output = new CommandOutput();
+
+    @Option(names = "--from-beginning", description = "Start with the oldest event in the topics.")
     private boolean fromBeginning;
 
-    @Option(names = "--events", paramLabel = "N", description = "End after this many (default: at Ctrl-C).")
-    private @Nullable Long events;
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            converter = TimeOption.class,
+            description = "Start at this record time: 2026-11-30T12:00:00Z, or 1h for an hour ago.")
+    private @Nullable Instant since;
+
+    @Option(
+            names = "--exit",
+            description = "Exit at the current end of the topics. Implies --from-beginning unless --since is given.")
+    private boolean exit;
+
+    @Option(names = "--events", paramLabel = "N", description = "Exit after this many events (default: at Ctrl-C).")
+    private long events = Long.MAX_VALUE;
+
+    @Option(
+            names = {"--payload", "--payloads"},
+            description = "Show payloads; binary ones as Base64.")
+    private boolean payloads;
 
     @Spec
     private CommandSpec command = CommandSpec.create();
@@ -71,42 +94,76 @@ public final class TailCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (events != null && events < 1) {
-            throw UsageError.of(command, "--events is " + events + "; give a number of at least 1.");
+        if (events < 1) {
+            throw UsageError.of(command, "--events is " + events + "; it must be at least 1.");
+        }
+        if (fromBeginning && since != null) {
+            throw UsageError.of(command, "pass either --since or --from-beginning.");
         }
         Properties client = kafka.client();
-        EventTopics wanted = topics.topics(pipeline.read());
-        PrintWriter out = command.commandLine().getOut();
-        PrintWriter err = command.commandLine().getErr();
-        LiveTable table = new LiveTable(out, LocalDate.now(zone));
-        AtomicLong left = new AtomicLong(events == null ? Long.MAX_VALUE : events);
-        try (EventReader reader = EventReader.start(client, wanted, fromBeginning, event -> {
-            if (left.get() > 0) {
-                table.print(LocalDateTime.ofInstant(event.recordTime(), zone), event, delay(event, Instant.now()));
+        Optional<Pipeline> connector = pipeline.read();
+        Pipeline model = OutboxTables.of(connector).pipeline();
+        EventTopics wanted = filter.narrow(topics.topics(connector), model);
+        Optional<Instant> start = Optional.ofNullable(since == null && (fromBeginning || exit) ? Instant.EPOCH : since);
+        EventPrinter printer =
+                new EventPrinter(command.commandLine().getOut(), output.isJson(), payloads, start.isPresent());
+        String typeHeader = typeHeader(model);
+        left.set(events);
+        try (EventReader reader = EventReader.startAt(client, wanted, start, (record, nanos) -> {
+            ArrivedEvent event = ArrivedEvent.of(record, typeHeader, nanos);
+            if (left.get() > 0 && isShown(event, wanted)) {
+                printer.print(record, event);
                 left.decrementAndGet();
             }
+            lastRecordNanos = System.nanoTime();
         })) {
             interruption.endsInOrder();
-            err.printf(
-                    "Reading %s of %s at %s; Ctrl-C ends it.%n",
-                    fromBeginning ? "all events" : "new events (--from-beginning: all)",
-                    wanted,
-                    client.getProperty(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG));
-            err.flush();
-            // checkError() reports a closed pipe, as after head(1) exits.
-            while (left.get() > 0 && !interruption.await(LOOK) && !out.checkError()) {
-                reader.check();
-            }
+            command.commandLine()
+                    .getErr()
+                    .printf(
+                            "Reading %s of %s at %s. Press Ctrl-C to stop.%n",
+                            start.isPresent() ? "events" : "new events (--from-beginning: all)",
+                            wanted,
+                            client.getProperty(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG));
+            follow(reader);
         } catch (EventReader.ReaderFailure e) {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);
         }
         return 0;
     }
 
-    /** Not known of what was there before, nor when the clocks differ by more than the way took. */
-    private OptionalLong delay(ArrivedEvent event, Instant now) {
-        boolean wasThere = fromBeginning && event.recordTime().isBefore(begin);
-        long millis = Duration.between(event.recordTime(), now).toMillis();
-        return wasThere || millis < 0 ? OptionalLong.empty() : OptionalLong.of(millis);
+    private void follow(EventReader reader) throws InterruptedException {
+        CompletableFuture<Void> end = exit ? reader.caughtUp() : new CompletableFuture<>();
+        lastRecordNanos = System.nanoTime();
+        // checkError() reports a closed pipe, as after head(1).
+        while (left.get() > 0
+                && !end.isDone()
+                && !interruption.await(POLL)
+                && !command.commandLine().getOut().checkError()) {
+            reader.check();
+            if (exit && System.nanoTime() - lastRecordNanos > STALL.toNanos()) {
+                throw new CommandFailure(
+                        "Kafka returned no records for " + STALL.toSeconds() + " s. The output is incomplete.");
+            }
+        }
+    }
+
+    private boolean isShown(ArrivedEvent event, EventTopics wanted) {
+        boolean unrelated = wanted.origin() == EventTopics.Origin.ANY
+                && event.idText().isEmpty()
+                && event.deadLetterReason().isEmpty();
+        return !unrelated && (since == null || !event.recordTime().isBefore(since)) && filter.matches(event);
+    }
+
+    private static String typeHeader(Pipeline model) {
+        Router router = model.routers().get(0);
+        return router.options()
+                .text("event.type.header")
+                .or(() -> router.placements().stream()
+                        .filter(placed -> placed.target().equals("header")
+                                && router.candidates(ColumnRole.EVENT_TYPE).contains(placed.column()))
+                        .map(Router.Placement::name)
+                        .findFirst())
+                .orElse(router.options().flag("cloudevents.headers", false) ? "ce_type" : ArrivedEvent.TYPE_HEADER);
     }
 }

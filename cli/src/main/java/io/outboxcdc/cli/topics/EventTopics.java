@@ -89,6 +89,7 @@ public record EventTopics(Pattern events, Set<String> deadLetters, Origin origin
     @Override
     public String toString() {
         return Stream.concat(Stream.of(events.pattern()), deadLetters.stream())
+                .filter(name -> !name.isEmpty())
                 .distinct()
                 .collect(Collectors.joining(" and "));
     }

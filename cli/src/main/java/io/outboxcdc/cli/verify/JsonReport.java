@@ -81,9 +81,7 @@ public final class JsonReport implements FindingSink, AutoCloseable {
             findings.close();
             JsonGenerator json = JSON.createGenerator(out).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
             json.writeStartObject();
-            json.writeStringField(
-                    "verdict",
-                    result.verdict(atLeastOnce).name().toLowerCase(Locale.ROOT).replace('_', '-'));
+            json.writeStringField("verdict", result.verdict(atLeastOnce).text());
             writeScope(json, options, result);
             writeCounts(json, result);
             json.writeArrayFieldStart("notes");

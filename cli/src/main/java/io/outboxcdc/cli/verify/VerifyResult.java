@@ -5,6 +5,7 @@ import io.outboxcdc.client.ledger.Tally;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -40,6 +41,11 @@ public record VerifyResult(
 
         Verdict(int exitCode) {
             this.exitCode = exitCode;
+        }
+
+        /** As JSON output spells it. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
         /** For the shell. */

@@ -1,0 +1,55 @@
+package io.outboxcdc.cli.console;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.Map;
+/** The {@code --output} option of a command whose result is lines of text or one JSON object. */
+public final class CommandOutput {
+    enum Format {
+        TEXT,
+        JSON
+    }
+
+    private final Map<String, Object> result = new LinkedHashMap<>();
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
+
+    @Option(names = "--output", paramLabel = "FORMAT", description = "text (default) or json.")
+    private Format format = Format.TEXT;
+
+    public boolean isJson() {
+        return format == Format.JSON;
+    }
+
+    /** Where text goes: standard error if standard output is reserved for JSON. */
+    public PrintWriter text() {
+        return isJson() ? command.commandLine().getErr() : command.commandLine().getOut();
+    }
+
+    public void say(String line) {
+        text().println(TerminalText.line(line));
+        text().flush();
+    }
+
+    /** Sets a member of the JSON result. */
+    public void put(String name, Object value) {
+        result.put(name, value);
+    }
+
+    /** Prints the JSON result, if that was requested, and returns the exit code. */
+    public int finish(String status, int exitCode) {
+        if (isJson()) {
+            put("status", status);
+            JsonNode json = new ObjectMapper().valueToTree(result);
+            command.commandLine().getOut().println(json);
+        }
+        return exitCode;
+    }
+}

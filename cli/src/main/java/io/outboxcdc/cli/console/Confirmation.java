@@ -1,0 +1,40 @@
+package io.outboxcdc.cli.console;
+
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.Console;
+/** The {@code --dry-run} and {@code --yes} options of a command that changes data. */
+public final class Confirmation {
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
+
+    @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
+    private boolean dryRun;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation. Required without a terminal.")
+    private boolean yes;
+
+    public boolean isDryRun() {
+        return dryRun;
+    }
+
+    /** Returns if the operator agrees to the plan that was just printed, and fails the command otherwise. */
+    @SuppressWarnings("SystemConsoleNull") // Java 17 has no Console.isTerminal().
+    public void require() {
+        if (yes) {
+            return;
+        }
+        Console terminal = System.console();
+        if (terminal == null) {
+            throw UsageError.of(command, "nothing was changed. Pass --yes to proceed, or --dry-run.");
+        }
+        if (!String.valueOf(terminal.readLine("Proceed? [y/N] ")).strip().matches("(?i)y|yes")) {
+            throw new CommandFailure("Cancelled. Nothing was changed.");
+        }
+    }
+}

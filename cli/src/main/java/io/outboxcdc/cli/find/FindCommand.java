@@ -1,0 +1,126 @@
+package io.outboxcdc.cli.find;
+
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.arguments.PipelineArguments;
+import io.outboxcdc.cli.arguments.TopicArguments;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.cli.topics.RecordView;
+import io.outboxcdc.cli.verify.CannotVerifyException;
+import io.outboxcdc.cli.verify.Verification;
+import io.outboxcdc.cli.verify.VerifyOptions;
+import io.outboxcdc.cli.verify.VerifyProgress;
+import io.outboxcdc.cli.verify.VerifyResult;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+/** Tells what happened to one event. */
+@Command(
+        name = "find",
+        description = {
+            "Finds an event by id: delivered, dead-lettered, pending, lost or unknown.",
+            "Reads the outbox and scans the topics to their current end. Needs the privileges of verify. Shows no payload."
+        },
+        footer = {"Example:", "  outboxctl find 0193a5c2-7b1e-7c3a-9f10-5d2b8e4a6c01"},
+        exitCodeListHeading = "Exit codes:%n",
+        exitCodeList = {
+            "0:delivered",
+            "1:could not check",
+            "2:invalid arguments",
+            "3:lost or dead-lettered",
+            "4:pending or unknown"
+        })
+public final class FindCommand implements Callable<Integer> {
+    @Parameters(paramLabel = "ID", description = "The event id, as in the id header.")
+    private String id = "";
+
+    @Mixin
+    private DatabaseArgument database = new DatabaseArgument();
+
+    @Mixin
+    private KafkaArguments kafka = new KafkaArguments();
+
+    @Mixin
+    private PipelineArguments pipeline = new PipelineArguments();
+
+    @Mixin
+    private TopicArguments topics = new TopicArguments();
+
+    @Mixin
+    private CommandOutput output = new CommandOutput();
+
+    @Option(
+            names = "--table",
+            paramLabel = "TABLE",
+            description = "Outbox table (default: all tables of the connector, or public.outbox).")
+    private List<String> tables = new ArrayList<>();
+
+    @Option(
+            names = "--slot",
+            paramLabel = "SLOT",
+            description = "Replication slot (default: the connector's, or outbox).")
+    private @Nullable String slot;
+
+    @Option(
+            names = "--grace",
+            paramLabel = "DURATION",
+            defaultValue = "10s",
+            description =
+                    "How long to wait for the slot, which tells a lost event from a pending one (default: ${DEFAULT-VALUE}).")
+    private Duration grace = Duration.ZERO;
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        EventTrace trace = new EventTrace();
+        VerifyResult result = search(trace);
+        EventTrace.Status status = trace.status(result.slots());
+        output.put("id", id);
+        output.put("rows", result.tally().committed());
+        output.put("records", trace.records());
+        output.put("notes", result.notes());
+        if (!output.isJson()) {
+            output.say(("Event " + id + " is " + status.text() + ". " + status.explanation).strip());
+            for (RecordView record : trace.records()) {
+                output.say("  topic %s, partition %s, offset %s, at %s"
+                        .formatted(record.topic(), record.partition(), record.offset(), record.timestamp()));
+                record.headers().forEach((name, value) -> output.say("    " + name + ": " + value));
+            }
+            result.notes().forEach(note -> output.say("note: " + note));
+        }
+        return output.finish(status.text(), status.exitCode);
+    }
+
+    private VerifyResult search(EventTrace trace) throws InterruptedException {
+        OutboxTables outbox = new OutboxTables(pipeline.read(), tables);
+        VerifyOptions options = VerifyOptions.of(
+                database.address().jdbcUrl(),
+                outbox,
+                Optional.of(id),
+                slot == null ? outbox.slot() : slot,
+                kafka.client(),
+                topics.topics(outbox.connector()),
+                grace);
+        try {
+            return new Verification(
+                            options, new VerifyProgress(command.commandLine().getErr()), trace)
+                    .run();
+        } catch (CannotVerifyException e) {
+            throw new CommandFailure(String.valueOf(e.getMessage()), e);
+        }
+    }
+}

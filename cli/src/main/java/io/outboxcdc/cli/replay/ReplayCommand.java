@@ -1,0 +1,171 @@
+package io.outboxcdc.cli.replay;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.PipelineArguments;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.console.Confirmation;
+import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.cli.tables.MappedTable;
+import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.cli.tables.Sql;
+import io.outboxcdc.cli.topics.HeaderText;
+import io.outboxcdc.stack.PostgresAddress;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+/** Publishes selected events a second time. */
+@Command(
+        name = "replay",
+        description = {
+            "Replays events from the outbox through the running connector, in order, with their original ids and the header "
+                    + HeaderText.REPLAY + ".",
+            "Deletes and reinserts their rows in short transactions, so it needs the privileges of the outbox's owner. New events can"
+                    + " arrive between replayed ones. If interrupted, rerun the same command to continue."
+        },
+        footer = {"Example:", "  outboxctl replay --aggregate-type order --since 2h --rate 200 --yes"},
+        exitCodeListHeading = "Exit codes:%n",
+        exitCodeList = {
+            "0:replayed, or nothing to do",
+            "1:failed",
+            "2:invalid arguments",
+            "3:some events were rejected, or changed during the replay"
+        })
+public final class ReplayCommand implements Callable<Integer> {
+    private static final int MAX_BATCH = 5_000;
+
+    @Mixin
+    private ReplaySelection selection = new ReplaySelection();
+
+    @Mixin
+    private DatabaseArgument database = new DatabaseArgument();
+
+    @Mixin
+    private PipelineArguments pipeline = new PipelineArguments();
+
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
+
+    @Mixin
+    private CommandOutput output = new CommandOutput();
+
+    @Option(
+            names = "--table",
+            paramLabel = "TABLE",
+            description = "Outbox table (default: all tables of the connector, or public.outbox).")
+    private List<String> tableNames = new ArrayList<>();
+
+    @Option(
+            names = "--slot",
+            paramLabel = "SLOT",
+            description = "Replication slot (default: the connector's, or outbox).")
+    private @Nullable String slot;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            defaultValue = "1000",
+            description = "Maximum events per second (default: ${DEFAULT-VALUE}).")
+    private int rate;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description =
+                    "Value of the header (default: derived from the selection). Events last replayed under this name are skipped.")
+    private @Nullable String name;
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        selection.validate();
+        if (rate < 1) {
+            throw UsageError.of(command, "--rate is " + rate + "; it must be at least 1.");
+        }
+        ReplayMarker marker = new ReplayMarker(name == null ? selection.fingerprint() : name);
+        PostgresAddress address = database.address();
+        OutboxTables outbox = new OutboxTables(pipeline.read(), tableNames);
+        try (Connection connection = address.connect()) {
+            List<MappedTable> tables = outbox.selected(connection);
+            requireDeliverable(connection, tables, slot == null ? outbox.slot() : slot);
+            Sql.lockSession(connection, "replay");
+            BatchedReplay replay = new BatchedReplay(connection, tables, marker);
+            long planned = replay.plan(selection);
+            output.put("name", marker.name());
+            output.put("planned", planned);
+            output.put("replayed", 0);
+            if (planned == 0) {
+                output.say("Nothing to replay: no row matches, or all were already replayed as " + marker.name()
+                        + ". To repeat a replay, pass a new --name.");
+                return output.finish("nothing-to-do", 0);
+            }
+            output.say("%s events to replay with header %s: %s, at up to %s per second."
+                    .formatted(planned, HeaderText.REPLAY, marker.name(), rate));
+            if (confirmation.isDryRun()) {
+                output.say("Dry run: nothing was changed.");
+                return output.finish("dry-run", 0);
+            }
+            confirmation.require();
+            return run(replay, planned);
+        } catch (SQLException e) {
+            // Further lines of a server error can quote the row.
+            throw new CommandFailure(
+                    "Replay failed in " + address + ": "
+                            + String.valueOf(e.getMessage()).lines().findFirst().orElse(""),
+                    e);
+        }
+    }
+
+    private int run(BatchedReplay replay, long planned) throws SQLException, InterruptedException {
+        int size = Math.min(rate, MAX_BATCH);
+        long replayed = 0;
+        long next = System.nanoTime();
+        for (long done = 0; done < planned; done += size) {
+            TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
+            next = System.nanoTime() + TimeUnit.SECONDS.toNanos(size) / rate;
+            BatchedReplay.Batch batch = replay.replay(done, size);
+            replayed += batch.replayed();
+            batch.refused().forEach(event -> output.say("  Rejected " + event.id() + ": " + event.reason()));
+            output.say("Replayed " + replayed + " of " + planned + " events.");
+        }
+        output.put("replayed", replayed);
+        if (replayed < planned) {
+            output.say("The other events were rejected, or their rows were updated or deleted during the replay.");
+            return output.finish("incomplete", 3);
+        }
+        return output.finish("replayed", 0);
+    }
+
+    private static void requireDeliverable(Connection connection, List<MappedTable> tables, String slot)
+            throws SQLException {
+        for (MappedTable table : tables) {
+            if (!ReplayMarker.fits(table)) {
+                throw new CommandFailure("Table " + table.name()
+                        + " has no JSON or text headers column for the replay marker. Add one, and name it in OutboxRouter's "
+                        + ColumnRole.HEADERS.option() + ".");
+            }
+        }
+        if (new CatalogReader(connection)
+                .slot(slot)
+                .filter(found -> !found.lost())
+                .isEmpty()) {
+            throw new CommandFailure(
+                    "Slot " + slot
+                            + " is lost or missing, so a replay would not be delivered. Check --connector, or run outboxctl slot recover.");
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.outboxcdc.cli.replay;
+
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.cli.arguments.TimeOption;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.cli.tables.MappedTable;
+import io.outboxcdc.cli.tables.Sql;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.UUID;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+/** Which events to replay. An event must match every option, and any value of a repeated option. */
+final class ReplaySelection {
+    @Parameters(paramLabel = "ID", description = "Event ids.")
+    private List<String> ids = new ArrayList<>();
+
+    @Option(names = "--aggregate-type", paramLabel = "TYPE", description = "Events of this aggregate type; repeatable.")
+    private List<String> types = new ArrayList<>();
+
+    @Option(names = "--aggregate-id", paramLabel = "KEY", description = "Events of this aggregate; repeatable.")
+    private List<String> keys = new ArrayList<>();
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            converter = TimeOption.class,
+            description = "Events created since this time: 2026-11-30T12:00:00Z, or 2h for two hours ago.")
+    private @Nullable Instant since;
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            converter = TimeOption.class,
+            description = "Events created before this time.")
+    private @Nullable Instant until;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
+
+    void validate() {
+        if (ids.isEmpty() && types.isEmpty() && keys.isEmpty() && since == null && until == null) {
+            throw UsageError.of(command, "select events by id, --aggregate-type, --aggregate-id, --since or --until.");
+        }
+        if (since != null && until != null && !since.isBefore(until)) {
+            throw UsageError.of(command, "--since must be earlier than --until.");
+        }
+    }
+
+    /** The same for each run with the same arguments, including relative times. */
+    String fingerprint() {
+        List<List<String>> arguments = List.of(
+                ids,
+                types,
+                keys,
+                command.findOption("--since").originalStringValues(),
+                command.findOption("--until").originalStringValues());
+        return UUID.nameUUIDFromBytes(arguments.toString().getBytes(UTF_8))
+                .toString()
+                .substring(0, 8);
+    }
+
+    String condition(MappedTable table) {
+        StringJoiner all = new StringJoiner(" AND ");
+        if (!ids.isEmpty()) {
+            all.add(table.idIn(ids));
+        }
+        if (!types.isEmpty()) {
+            all.add(table.text(ColumnRole.AGGREGATE_TYPE) + Sql.isAnyOf(types, "text"));
+        }
+        if (!keys.isEmpty()) {
+            all.add(table.text(ColumnRole.KEY) + Sql.isAnyOf(keys, "text"));
+        }
+        if (since != null) {
+            all.add(time(table) + " >= " + Sql.timestamp(since));
+        }
+        if (until != null) {
+            all.add(time(table) + " < " + Sql.timestamp(until));
+        }
+        return all.toString();
+    }
+
+    private static String time(MappedTable table) {
+        return table.time()
+                .orElseThrow(
+                        () -> new CommandFailure(
+                                "Table " + table.name()
+                                        + " has no created_at or table.field.event.timestamp column. Select by id or aggregate instead."));
+    }
+}

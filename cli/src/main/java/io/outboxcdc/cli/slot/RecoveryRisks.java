@@ -1,0 +1,65 @@
+package io.outboxcdc.cli.slot;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.cli.tables.MappedTable;
+import io.outboxcdc.cli.tables.Sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+/** What keeps a recovery from working, and what it may be unable to restore. */
+record RecoveryRisks(Connection connection, Pipeline pipeline) {
+    private static final String DELETERS = """
+            SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END FROM pg_class, aclexplode(relacl)
+            WHERE oid = ?::regclass AND privilege_type IN ('DELETE', 'TRUNCATE') AND grantee <> relowner""";
+
+    /** A replay that is not published would release the rows to retention without delivering them. */
+    List<String> blockers() throws SQLException {
+        Catalog catalog = new CatalogReader(connection).read(pipeline);
+        boolean inserts = catalog.publication()
+                .filter(found -> found.operations().contains("insert"))
+                .isPresent();
+        boolean viaRoot =
+                catalog.publication().filter(Catalog.Publication::viaRoot).isPresent();
+        List<String> blockers = new ArrayList<>();
+        for (CatalogTable table : catalog.tables()) {
+            boolean routed = viaRoot || table.leaves().stream().allMatch(leaf -> pipeline.isOutbox(leaf.id()));
+            boolean logged = table.leaves().stream().allMatch(CatalogTable.Relation::logged);
+            if (!inserts
+                    || !table.published()
+                    || !routed
+                    || !logged
+                    || table.rowFilter().isPresent()) {
+                blockers.add("publication " + pipeline.publication().orElse("") + " does not deliver all inserts of "
+                        + table.id() + ". Fix that first; outboxctl deploy names the statement.");
+            }
+        }
+        if (pipeline.takesSnapshot()) {
+            blockers.add(Guards.SNAPSHOT);
+        }
+        return blockers;
+    }
+
+    /** Why the tables may lack an undelivered event; empty if only our retention deletes rows, which waits for the slot. */
+    List<String> possibleLosses(String slot, List<MappedTable> tables) throws SQLException {
+        List<String> losses = new ArrayList<>();
+        if (pipeline.routers().stream()
+                .anyMatch(router -> router.messagePrefix().isPresent())) {
+            losses.add("events written as logical decoding messages exist only in the WAL");
+        }
+        for (MappedTable table : tables) {
+            List<String> deleters = Sql.texts(connection, DELETERS, table.id().sql());
+            if (SlotRegistry.of(connection, slot, List.of(table.id())).read().isEmpty()) {
+                losses.add("no slot registration protects the rows of " + table.id()
+                        + ", so undelivered ones may have been deleted");
+            } else if (!deleters.isEmpty()) {
+                losses.add("role " + deleters.get(0) + " can delete undelivered rows of " + table.id());
+            }
+        }
+        return losses;
+    }
+}

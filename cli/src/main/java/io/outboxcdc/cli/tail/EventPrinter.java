@@ -1,0 +1,80 @@
+package io.outboxcdc.cli.tail;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.cli.console.TerminalText;
+import io.outboxcdc.cli.demo.ArrivedEvent;
+import io.outboxcdc.cli.demo.LiveTable;
+import io.outboxcdc.cli.topics.RecordView;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.OptionalLong;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+/** Prints events as table rows, or as one JSON object per line. */
+final class EventPrinter {
+    private final ObjectMapper mapper = new ObjectMapper();
+    private final Instant begin = Instant.now();
+    private final ZoneId zone = ZoneId.systemDefault();
+    private final PrintWriter out;
+    private final LiveTable table;
+    private final boolean json;
+    private final boolean payloads;
+    private final boolean history;
+
+    /** With {@code history}, records from before the start are expected, and get no latency. */
+    EventPrinter(PrintWriter out, boolean json, boolean payloads, boolean history) {
+        this.out = out;
+        this.table = new LiveTable(out, LocalDate.now(zone));
+        this.json = json;
+        this.payloads = payloads;
+        this.history = history;
+    }
+
+    void print(ConsumerRecord<String, byte[]> record, ArrivedEvent event) {
+        ObjectNode payload = payloads ? payload(record.value()) : mapper.createObjectNode();
+        if (json) {
+            ObjectNode line = mapper.valueToTree(RecordView.of(record));
+            line.put("id", event.idText().orElse(null))
+                    .put("key", event.key().orElse(null))
+                    .setAll(payload);
+            out.println(line);
+        } else {
+            table.print(LocalDateTime.ofInstant(event.recordTime(), zone), event, latency(event));
+            payload.properties()
+                    .forEach(member -> out.println("    " + member.getKey() + ": "
+                            + TerminalText.line(member.getValue().asText())));
+        }
+        out.flush();
+    }
+
+    private ObjectNode payload(byte @Nullable [] value) {
+        ObjectNode payload = mapper.createObjectNode();
+        if (value == null) {
+            return payload.putNull("payload");
+        }
+        try {
+            return payload.put(
+                    "payload", UTF_8.newDecoder().decode(ByteBuffer.wrap(value)).toString());
+        } catch (CharacterCodingException binary) {
+            return payload.put("payload_base64", value);
+        }
+    }
+
+    /** Also unknown when clock skew exceeds it. */
+    private OptionalLong latency(ArrivedEvent event) {
+        long millis = Duration.between(event.recordTime(), Instant.now()).toMillis();
+        return millis < 0 || (history && event.recordTime().isBefore(begin))
+                ? OptionalLong.empty()
+                : OptionalLong.of(millis);
+    }
+}
