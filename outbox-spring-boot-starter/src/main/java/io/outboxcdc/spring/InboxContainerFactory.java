@@ -99,6 +99,14 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
         Receiving(Object listener, InboxReceiver receiver) {
             super(listener);
             this.receiver = receiver;
+            HiddenObservations.installOn(listener);
+        }
+
+        /** Keeps the container from finding the adapter and replacing its observation registry. */
+        @Override
+        @SuppressWarnings("UnnecessaryMethodReference") // The container would unwrap "this" forever.
+        public AcknowledgingConsumerAwareMessageListener<byte[], byte[]> getDelegate() {
+            return this::onMessage;
         }
 
         @Override

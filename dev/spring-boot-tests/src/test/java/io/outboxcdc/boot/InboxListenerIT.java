@@ -98,6 +98,7 @@ class InboxListenerIT {
     @Test
     void skipsDuplicatesAndAbortedRecords() {
         double duplicates = count("duplicates");
+        long timed = timedAttempts();
         producer.beginTransaction();
         var aborted = producer.send(parcel("k", "aborted"));
         assertThat(aborted).succeedsWithin(Program.PATIENCE);
@@ -108,6 +109,7 @@ class InboxListenerIT {
 
         awaitParcels("first", "second");
         assertThat(count("duplicates")).isEqualTo(duplicates + 1);
+        eventually(() -> assertThat(timedAttempts()).isEqualTo(timed + 2));
     }
 
     @Test
@@ -264,6 +266,12 @@ class InboxListenerIT {
                 .get("outbox.inbox." + name)
                 .functionCounter()
                 .count();
+    }
+
+    private static long timedAttempts() {
+        return context.getBean(MeterRegistry.class).find("outbox.inbox.process").timers().stream()
+                .mapToLong(timer -> timer.count())
+                .sum();
     }
 
     private static double gauge(String name) {

@@ -1,0 +1,48 @@
+package io.outboxcdc.spring;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.kafka.listener.DelegatingMessageListener;
+
+/**
+ * A registry with no current observation. Spring's listener adapters stop the current one, which even the no-op registry
+ * reveals, so the inbox's observation would end before the commit and be counted twice.
+ */
+final class HiddenObservations implements ObservationRegistry {
+
+    private static final String PROPERTY = "observationRegistry";
+
+    private HiddenObservations() {}
+
+    /** Which adapters have the property depends on the version of Spring Kafka. */
+    static void installOn(Object listener) {
+        BeanWrapper adapter = PropertyAccessorFactory.forBeanPropertyAccess(listener);
+        if (adapter.isWritableProperty(PROPERTY)) {
+            adapter.setPropertyValue(PROPERTY, new HiddenObservations());
+        }
+        if (listener instanceof DelegatingMessageListener<?> delegating) {
+            installOn(delegating.getDelegate());
+        }
+    }
+
+    @Override
+    public @Nullable Observation getCurrentObservation() {
+        return null;
+    }
+
+    @Override
+    public Observation.@Nullable Scope getCurrentObservationScope() {
+        return null;
+    }
+
+    @Override
+    public void setCurrentObservationScope(Observation.@Nullable Scope scope) {}
+
+    @Override
+    public ObservationConfig observationConfig() {
+        return NOOP.observationConfig();
+    }
+}
