@@ -48,11 +48,7 @@ final class DatabaseReview {
     /** @param connector reads the deployed connector and its offset; called after the slot has been read */
     List<Finding> offset(Supplier<Optional<Reader>> connector) {
         try (Connection connection = database.connect()) {
-            List<TableId> outboxes = new CatalogReader(connection)
-                    .outboxTables(Pipeline.of(settings)).stream()
-                            .map(CatalogTable::id)
-                            .toList();
-            SlotDatabase slots = new SlotDatabase(connection, slot, outboxes);
+            SlotDatabase slots = slotDatabase(connection);
             Optional<Slot> found = slots.read(Optional.empty()).slot();
             Optional<Reader> reader = connector.get();
             Situation situation = new Situation(slots.read(reader).server(), found, reader);
@@ -61,6 +57,18 @@ final class DatabaseReview {
         } catch (SQLException e) {
             return List.of(unreadable(e));
         }
+    }
+
+    /** The slot of an outbox that has no registry of its own may be registered in {@code public.outbox_slot}. */
+    private SlotDatabase slotDatabase(Connection connection) throws SQLException {
+        CatalogReader catalog = new CatalogReader(connection);
+        for (CatalogTable table : catalog.outboxTables(Pipeline.of(settings))) {
+            TableId id = table.id();
+            if (catalog.table(new TableId(id.schema(), id.name() + "_slot"), "").isPresent()) {
+                return new SlotDatabase(connection, slot, List.of(id));
+            }
+        }
+        return new SlotDatabase(connection, slot);
     }
 
     private Finding unreadable(SQLException e) {

@@ -23,6 +23,8 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
     /** How far ahead of the clock the router lets a timestamp column be. */
     private static final long HOUR_MILLIS = 3_600_000;
 
+    private static final long LARGE_SEGMENT_BYTES = 64 * 1024 * 1024;
+
     static void run(Pipeline pipeline, KafkaCluster kafka, Findings out) {
         Set<String> names = new TreeSet<>(kafka.topics().keySet());
         names.addAll(pipeline.allowedTopics());
@@ -74,6 +76,16 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
                                 + " partitions: a row that names a missing one blocks the task",
                         "Add partitions, or lower " + router.setting("topic.partitions") + ".");
             }
+        }
+        boolean offsets = !events && !deadLetters && !heartbeats;
+        if (offsets
+                && pipeline.requiresExactlyOnce()
+                && topic.settings().number("segment.bytes").orElse(0L) > LARGE_SEGMENT_BYTES) {
+            out.warn(
+                    "OFFSETS_TOPIC_SEGMENTS",
+                    out.object() + " has large segments, which delay compaction: task starts get slower with uptime",
+                    set("segment.bytes=4194304,min.cleanable.dirty.ratio=0.1")
+                            + " OutboxConnector does so if it has AlterConfigs.");
         }
         if (exists && topic.settings().raw().isEmpty()) {
             out.info("NOT_CHECKED", "cannot read the settings of " + out.object(), "Grant DescribeConfigs on it.");

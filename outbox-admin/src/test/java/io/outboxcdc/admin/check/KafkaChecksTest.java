@@ -65,6 +65,7 @@ class KafkaChecksTest {
         "outbox.event.order, cleanup.policy, compact, TOPIC_COMPACTED, WARNING",
         "outbox.event.order, message.timestamp.before.max.ms, 86400000, TOPIC_TIMESTAMP_LIMIT, ERROR",
         "outbox.event.order, message.timestamp.after.max.ms, 1000, TOPIC_TIMESTAMP_LIMIT, ERROR",
+        "connect-offsets, segment.bytes, 1073741824, OFFSETS_TOPIC_SEGMENTS, WARNING",
         "connect-offsets, min.insync.replicas, 4, TOPIC_MIN_ISR, WARNING"
     })
     void namesTheTopicThatCanRejectRecords(String name, String key, String value, String code, Finding.Level severity) {
