@@ -1,9 +1,7 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.GivenDatabaseConsent;
-import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +22,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: a README that shows something that does not happen. */
+@RequiresProgram({"curl", "tar"})
 class ReadmeIT {
 
     private static final Path README = TestHome.path().resolve("README.md");
@@ -32,8 +31,7 @@ class ReadmeIT {
     void theEventOfTheReadmeBecomesTheRecordOfTheReadme() throws Exception {
         String shown = block("topic    outbox.event");
 
-        try (OutboxPipeline pipeline =
-                        OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        try (SharedPipeline pipeline = SharedPipeline.start();
                 Connection connection = pipeline.stack().postgres().connect();
                 Statement statement = connection.createStatement();
                 Topics topics = new Topics(pipeline.stack())) {
@@ -66,6 +64,7 @@ class ReadmeIT {
     }
 
     @Test
+    @Tag("full")
     void theFirstCommandDeliversEveryEvent() throws Exception {
         assertThat(Shell.run(block("./outboxctl demo"), Map.of()))
                 .contains("100 events: 0 lost, 0 duplicated, 0 out of order");

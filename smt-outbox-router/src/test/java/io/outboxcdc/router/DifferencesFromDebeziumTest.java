@@ -64,7 +64,7 @@ class DifferencesFromDebeziumTest {
     Stream<DynamicTest> rows() {
         differ("Aggregate type NULL", "", row().with("aggregatetype", null), TOPIC, STOPS, REASON, "TYPE_MISSING");
         differ(
-                "Aggregate type blank, or one that makes no legal topic",
+                "Aggregate type blank, or invalid in a topic name",
                 "",
                 row().with("aggregatetype", "a/b"),
                 TOPIC,
@@ -122,7 +122,7 @@ class DifferencesFromDebeziumTest {
                 VALUE,
                 "null");
         differ(
-                "Payload of no bytes, `route.tombstone.on.empty.payload` true",
+                "Zero-length payload, `route.tombstone.on.empty.payload` true",
                 "route.tombstone.on.empty.payload=true",
                 row().with("payload", Schema.BYTES_SCHEMA, new byte[0]),
                 record -> record.value() == null,
@@ -253,14 +253,14 @@ class DifferencesFromDebeziumTest {
                 REASON,
                 "NOT_EXPRESSIBLE");
         differ(
-                "Text behind the document",
+                "Text after the document",
                 EXPAND,
                 document("{\"a\": 1} and more"),
                 VALUE,
                 "Struct{a=1}",
                 REASON,
                 "NOT_EXPRESSIBLE");
-        differ("Text that is no JSON, or blank", EXPAND, document("no"), VALUE, "no", REASON, "NOT_EXPRESSIBLE");
+        differ("Invalid or blank JSON", EXPAND, document("no"), VALUE, "no", REASON, "NOT_EXPRESSIBLE");
         String deep = "{\"a\":".repeat(600) + "1" + "}".repeat(600);
         differ(
                 "Nested deeper than 500",
@@ -339,16 +339,8 @@ class DifferencesFromDebeziumTest {
                 .filter("id"::equals)
                 .count();
         OutboxRow again = row();
-        after(
-                "A record that Connect applies the transform to again after a failed send",
-                "",
-                again,
-                again,
-                ids,
-                2L,
-                ids,
-                1L);
-        differ("Existing header of the name of one of ours", "", row().header("id"), ids, 2L, ids, 1L);
+        after("A record retried after a failed send", "", again, again, ids, 2L, ids, 1L);
+        differ("Existing header with the same name", "", row().header("id"), ids, 2L, ids, 1L);
         return cases.stream();
     }
 
