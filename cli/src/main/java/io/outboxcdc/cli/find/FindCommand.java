@@ -2,7 +2,7 @@ package io.outboxcdc.cli.find;
 
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
-import io.outboxcdc.cli.arguments.PipelineArguments;
+import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
@@ -13,7 +13,6 @@ import io.outboxcdc.cli.verify.Verification;
 import io.outboxcdc.cli.verify.VerifyOptions;
 import io.outboxcdc.cli.verify.VerifyProgress;
 import io.outboxcdc.cli.verify.VerifyResult;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,8 +21,6 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 /** Tells what happened to one event. */
@@ -53,25 +50,13 @@ public final class FindCommand implements Callable<Integer> {
     private KafkaArguments kafka = new KafkaArguments();
 
     @Mixin
-    private PipelineArguments pipeline = new PipelineArguments();
+    private OutboxArguments pipeline = new OutboxArguments();
 
     @Mixin
     private TopicArguments topics = new TopicArguments();
 
     @Mixin
     private CommandOutput output = new CommandOutput();
-
-    @Option(
-            names = "--table",
-            paramLabel = "TABLE",
-            description = "Outbox table (default: all tables of the connector, or public.outbox).")
-    private List<String> tables = new ArrayList<>();
-
-    @Option(
-            names = "--slot",
-            paramLabel = "SLOT",
-            description = "Replication slot (default: the connector's, or outbox).")
-    private @Nullable String slot;
 
     @Option(
             names = "--grace",
@@ -106,12 +91,12 @@ public final class FindCommand implements Callable<Integer> {
     }
 
     private VerifyResult search(EventTrace trace) throws InterruptedException {
-        OutboxTables outbox = new OutboxTables(pipeline.read(), tables);
+        OutboxTables outbox = pipeline.read();
         VerifyOptions options = VerifyOptions.of(
                 database.address().jdbcUrl(),
                 outbox,
                 Optional.of(id),
-                slot == null ? outbox.slot() : slot,
+                pipeline.slots(outbox),
                 kafka.client(),
                 topics.topics(outbox.connector()),
                 grace);

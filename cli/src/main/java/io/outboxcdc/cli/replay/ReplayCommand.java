@@ -3,7 +3,7 @@ package io.outboxcdc.cli.replay;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.arguments.PipelineArguments;
+import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Confirmation;
@@ -22,7 +22,6 @@ import picocli.CommandLine.Spec;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -53,25 +52,13 @@ public final class ReplayCommand implements Callable<Integer> {
     private DatabaseArgument database = new DatabaseArgument();
 
     @Mixin
-    private PipelineArguments pipeline = new PipelineArguments();
+    private OutboxArguments pipeline = new OutboxArguments();
 
     @Mixin
     private Confirmation confirmation = new Confirmation();
 
     @Mixin
     private CommandOutput output = new CommandOutput();
-
-    @Option(
-            names = "--table",
-            paramLabel = "TABLE",
-            description = "Outbox table (default: all tables of the connector, or public.outbox).")
-    private List<String> tableNames = new ArrayList<>();
-
-    @Option(
-            names = "--slot",
-            paramLabel = "SLOT",
-            description = "Replication slot (default: the connector's, or outbox).")
-    private @Nullable String slot;
 
     @Option(
             names = "--rate",
@@ -98,10 +85,10 @@ public final class ReplayCommand implements Callable<Integer> {
         }
         ReplayMarker marker = new ReplayMarker(name == null ? selection.fingerprint() : name);
         PostgresAddress address = database.address();
-        OutboxTables outbox = new OutboxTables(pipeline.read(), tableNames);
+        OutboxTables outbox = pipeline.read();
         try (Connection connection = address.connect()) {
             List<MappedTable> tables = outbox.selected(connection);
-            requireDeliverable(connection, tables, slot == null ? outbox.slot() : slot);
+            requireDeliverable(connection, tables, pipeline.slots(outbox));
             Sql.lockSession(connection, "replay");
             BatchedReplay replay = new BatchedReplay(connection, tables, marker);
             long planned = replay.plan(selection);
@@ -150,7 +137,7 @@ public final class ReplayCommand implements Callable<Integer> {
         return output.finish("replayed", 0);
     }
 
-    private static void requireDeliverable(Connection connection, List<MappedTable> tables, String slot)
+    private static void requireDeliverable(Connection connection, List<MappedTable> tables, List<String> slots)
             throws SQLException {
         for (MappedTable table : tables) {
             if (!ReplayMarker.fits(table)) {
@@ -159,13 +146,15 @@ public final class ReplayCommand implements Callable<Integer> {
                         + ColumnRole.HEADERS.option() + ".");
             }
         }
-        if (new CatalogReader(connection)
-                .slot(slot)
-                .filter(found -> !found.lost())
-                .isEmpty()) {
-            throw new CommandFailure(
-                    "Slot " + slot
-                            + " is lost or missing, so a replay would not be delivered. Check --connector, or run outboxctl slot recover.");
+        for (String slot : slots) {
+            if (new CatalogReader(connection)
+                    .slot(slot)
+                    .filter(found -> !found.lost())
+                    .isEmpty()) {
+                throw new CommandFailure(
+                        "Slot " + slot
+                                + " is lost or missing, so a replay would not be delivered. Check --connector, or run outboxctl slot recover.");
+            }
         }
     }
 }

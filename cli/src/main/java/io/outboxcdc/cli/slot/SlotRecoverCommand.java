@@ -22,6 +22,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
@@ -97,7 +98,13 @@ final class SlotRecoverCommand implements Callable<Integer> {
         OutboxTables tables = OutboxTables.of(Optional.of(pipeline));
         String name = slot == null ? tables.slot() : slot;
         VerifyOptions scope = VerifyOptions.of(
-                address.jdbcUrl(), tables, Optional.empty(), name, client, topics.topics(tables.connector()), wait);
+                address.jdbcUrl(),
+                tables,
+                Optional.empty(),
+                List.of(name),
+                client,
+                topics.topics(tables.connector()),
+                wait);
         try (Connection connection = address.connect()) {
             return new SlotRecovery(connection, address, connector, scope, output)
                     .run(Optional.ofNullable(since), acceptLoss, confirmation);

@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.arguments.PipelineArguments;
+import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.tables.OutboxTables;
@@ -36,22 +36,10 @@ final class VerifyArguments {
     private DatabaseArgument database = new DatabaseArgument();
 
     @Mixin
-    private PipelineArguments pipeline = new PipelineArguments();
+    private OutboxArguments pipeline = new OutboxArguments();
 
     @Mixin
     private TopicArguments topics = new TopicArguments();
-
-    @Option(
-            names = "--table",
-            paramLabel = "TABLE",
-            description = "Outbox table; repeatable (default: all tables of the connector, or public.outbox).")
-    private List<String> tables = new ArrayList<>();
-
-    @Option(
-            names = "--slot",
-            paramLabel = "SLOT",
-            description = "Replication slot; repeatable (default: the connector's, or outbox).")
-    private List<String> slots = new ArrayList<>();
 
     @Option(
             names = "--since",
@@ -127,13 +115,13 @@ final class VerifyArguments {
         Duration wait = grace();
         Path folder = folder();
         // Connect is contacted only after the arguments above are known to be valid.
-        OutboxTables outbox = new OutboxTables(pipeline.read(), tables);
+        OutboxTables outbox = pipeline.read();
         EventTopics eventTopics = topics.topics(outbox.connector());
         return new VerifyOptions(
                 database.address().jdbcUrl(),
                 outbox,
                 Optional.empty(),
-                slots.isEmpty() ? List.of(outbox.slot()) : slots,
+                pipeline.slots(outbox),
                 from,
                 to,
                 readSince,

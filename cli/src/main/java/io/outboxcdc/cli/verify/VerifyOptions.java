@@ -55,7 +55,7 @@ public record VerifyOptions(
             String jdbcUrl,
             OutboxTables tables,
             Optional<String> eventId,
-            String slot,
+            List<String> slots,
             Properties client,
             EventTopics topics,
             Duration grace) {
@@ -63,7 +63,7 @@ public record VerifyOptions(
                 jdbcUrl,
                 tables,
                 eventId,
-                List.of(slot),
+                slots,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

@@ -1,0 +1,33 @@
+package io.outboxcdc.cli.arguments;
+
+import io.outboxcdc.cli.tables.OutboxTables;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.util.ArrayList;
+import java.util.List;
+/** A pipeline's tables and slot, with options that override the connector's configuration. */
+public final class OutboxArguments {
+    @Mixin
+    private PipelineArguments pipeline = new PipelineArguments();
+
+    @Option(
+            names = "--table",
+            paramLabel = "TABLE",
+            description = "Outbox table; repeatable (default: all tables of the connector, or public.outbox).")
+    private List<String> tables = new ArrayList<>();
+
+    @Option(
+            names = "--slot",
+            paramLabel = "SLOT",
+            description = "Replication slot; repeatable (default: the connector's, or outbox).")
+    private List<String> slots = new ArrayList<>();
+
+    public OutboxTables read() {
+        return new OutboxTables(pipeline.read(), tables);
+    }
+
+    public List<String> slots(OutboxTables outbox) {
+        return slots.isEmpty() ? List.of(outbox.slot()) : slots;
+    }
+}
