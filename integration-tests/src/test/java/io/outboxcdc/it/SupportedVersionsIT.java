@@ -71,7 +71,14 @@ class SupportedVersionsIT {
 
     @ParameterizedTest(name = "Connect {0}, Debezium {1}")
     @Tag("full")
-    @CsvSource({"3.8.1, current", "3.9.2, 3.2.7.Final", "4.0.2, current", "4.1.1, current", "4.2.2, 3.4.3.Final"})
+    @CsvSource({
+        "3.8.1, current",
+        "3.9.2, current",
+        "3.9.2, 3.2.2.Final",
+        "4.0.2, current",
+        "4.1.1, current",
+        "4.2.2, 3.4.3.Final"
+    })
     void theConnectorResumesInsideATransaction(String connect, String debezium) throws Exception {
         ConnectorVariant connector = prepare(connect, debezium);
         connect().put(name, connector.with(ROUTER + "on.invalid.event", "fail").json());
@@ -82,7 +89,9 @@ class SupportedVersionsIT {
         connect().put(name, connector.json());
 
         assertDeliveredOnce();
-        assertThat(Files.readString(log).substring(logged)).contains("Reading from the last commit");
+        assertThat(Files.readString(log).substring(logged))
+                .contains("Reading from the last commit")
+                .doesNotContain("Cannot access the task", "Cannot read topic settings");
     }
 
     @ParameterizedTest(name = "Connect {0}, Debezium {1}")
