@@ -671,6 +671,8 @@
           <configuration>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.excluded.groups}</excludedGroups>
+            <!-- Failsafe 3.6 ignores -DskipTests by itself. -->
+            <skipTests>${skipTests}</skipTests>
             <!-- So that -Dit.test can name a class of one module. -->
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           </configuration>
