@@ -1,5 +1,7 @@
 package io.outboxcdc.cli;
 
+import io.outboxcdc.cli.inbox.InboxCommand;
+import io.outboxcdc.cli.deadletters.DeadLettersCommand;
 import io.outboxcdc.cli.bench.BenchCommand;
 import io.outboxcdc.cli.completion.CompletionCommand;
 import io.outboxcdc.cli.console.Interruption;
@@ -62,6 +64,8 @@ import java.util.regex.Pattern;
             BenchCommand.class,
             MaintainCommand.class,
             SlotCommand.class,
+DeadLettersCommand.class,
+InboxCommand.class,
             CompletionCommand.class,
             HelpCommand.class
         })

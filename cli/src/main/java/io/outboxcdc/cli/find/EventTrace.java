@@ -20,7 +20,8 @@ final class EventTrace implements FindingSink {
 
     enum Status {
         DELIVERED(0, ""),
-        DEAD_LETTERED(3, "See docs/how-to/redrive-dead-letters.md."),
+        DEAD_LETTERED(3, "Run outboxctl deadletters redrive, or discard."),
+DISCARDED(3, "It was dead-lettered, and an operator chose not to publish it."),
         LOST(
                 3,
                 "The row is in the outbox, but not in Kafka, and the slot will not deliver it. Run outboxctl slot recover."),
@@ -43,12 +44,13 @@ final class EventTrace implements FindingSink {
     private final List<RecordView> records = new ArrayList<>();
     private final Set<Kind> findings = EnumSet.noneOf(Kind.class);
     private boolean delivered;
+private boolean discarded;
 
     @Override
     public void restart() {
         records.clear();
         findings.clear();
-        delivered = false;
+        delivered = false; discarded = false;
     }
 
     @Override
@@ -58,13 +60,15 @@ final class EventTrace implements FindingSink {
 
     @Override
     public void found(ConsumerRecord<?, ?> record, boolean deadLetter) {
-        delivered |= !deadLetter;
+        delivered |= !deadLetter; discarded = false;
         if (records.size() < MAX_RECORDS) {
             records.add(RecordView.of(record));
         }
     }
 
-    List<RecordView> records() {
+    @Override public void discarded() { discarded = true; }
+
+List<RecordView> records() {
         return records;
     }
 
@@ -79,6 +83,7 @@ final class EventTrace implements FindingSink {
         if (delivered) {
             return Status.DELIVERED;
         }
-        return records.isEmpty() ? Status.UNKNOWN : Status.DEAD_LETTERED;
+        if (discarded) { return Status.DISCARDED; }
+return records.isEmpty() ? Status.UNKNOWN : Status.DEAD_LETTERED;
     }
 }

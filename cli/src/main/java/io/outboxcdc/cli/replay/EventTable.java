@@ -28,7 +28,7 @@ record EventTable(MappedTable outbox, String name, boolean detached) {
             ORDER BY range_from DESC""";
 
     /** The value for a column that was added later; NULL if it needs one and has no default. */
-    private static final String DEFAULT = """
+    static final String DEFAULT = """
             SELECT coalesce(pg_get_expr(adbin, adrelid), pg_get_expr(typdefaultbin, 0),
                 'nextval(' || quote_literal(pg_get_serial_sequence(attrelid::regclass::text, attname)) || ')',
                 CASE WHEN NOT (attnotnull OR typnotnull) THEN 'NULL::text' END)

@@ -1,5 +1,7 @@
 package io.outboxcdc.cli.replay;
 
+import io.outboxcdc.admin.catalog.CatalogTable.Column;
+import java.util.LinkedHashMap;
 import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.cli.tables.MappedTable;
@@ -102,6 +104,11 @@ public final class ReplayQueue {
 
     /** Loads the queued rows, and removes and returns those that today's constraints reject. Changes no outbox. */
     public List<Refusal> load(Optional<ReplayMarker> marker) throws SQLException {
+return loadReplacing(outbox -> marker.map(mark -> Map.of(outbox.column(ColumnRole.HEADERS).name(), mark.addedTo(outbox))).orElse(Map.of()));
+}
+
+/** Like {@link #load}, with SQL expressions in place of some {@linkplain #settableColumns columns}. */
+public List<Refusal> loadReplacing(Function<MappedTable, Map<String, String>> replacements) throws SQLException {
         // Autovacuum ignores temporary tables, and writers may be waiting for these plans.
         Sql.execute(connection, "ANALYZE again");
         for (EventTable source : sources) {
@@ -112,8 +119,7 @@ public final class ReplayQueue {
                             source.name())) {
                 MappedTable outbox = source.outbox();
                 Map<String, String> values = source.values(connection);
-                marker.ifPresent(
-                        mark -> values.put(outbox.column(ColumnRole.HEADERS).name(), mark.addedTo(outbox)));
+                replacements.apply(outbox).forEach(values::replace);
                 Sql.execute(
                         connection, LOAD.formatted(outbox.idText(), String.join(", ", values.values()), source.name()));
             }
@@ -143,4 +149,17 @@ public final class ReplayQueue {
     public long size() throws SQLException {
         return Sql.number(connection, "SELECT count(*) FROM again");
     }
+
+public static List<String> settableColumns(MappedTable outbox) {
+return EventTable.preserved(outbox).stream().filter(column -> !EventTable.isCreatedAt(column)).map(Column::name).toList();
+}
+
+/** The default expression of each column, in the order of the record in {@code again.data}. */
+public Map<String, String> defaults(MappedTable outbox) throws SQLException {
+Map<String, String> defaults = new LinkedHashMap<>();
+for (Column column : EventTable.preserved(outbox)) {
+defaults.put(column.name(), Sql.texts(connection, EventTable.DEFAULT, outbox.id().sql(), column.name()).stream().findFirst().orElse("NULL"));
+}
+return defaults;
+}
 }

@@ -1,5 +1,8 @@
 package io.outboxcdc.cli.tables;
 
+import io.outboxcdc.stack.PostgresAddress;
+import java.util.TreeMap;
+import java.util.Map;
 import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.console.CommandFailure;
@@ -89,4 +92,17 @@ public final class Sql {
             Thread.sleep(200);
         }
     }
+
+/** The result of a query for names and counts. */
+public static Map<String, Long> counts(Connection connection, String sql) throws SQLException {
+Map<String, Long> counts = new TreeMap<>();
+new Queries(connection).list(sql, row -> Map.entry(row.getString(1), row.getLong(2))).forEach(count -> counts.put(count.getKey(), count.getValue()));
+return counts;
+}
+
+/** Reports only the first line of the server's error, because further lines and a batch's own message can quote a row. */
+public static CommandFailure failure(PostgresAddress address, SQLException e, String privilegeAdvice) {
+SQLException cause = e.getNextException() == null ? e : e.getNextException();
+return new CommandFailure("Database " + address + ": " + String.valueOf(cause.getMessage()).lines().findFirst().orElse("") + ("42501".equals(cause.getSQLState()) ? ". " + privilegeAdvice : ""), e);
+}
 }

@@ -1,5 +1,11 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.admin.deadletter.DeadLetterJournal;
+import io.outboxcdc.admin.deadletter.DeadLetter;
+import io.outboxcdc.cli.tables.MappedTable;
+import java.sql.Connection;
+import java.util.HashSet;
+import java.util.Set;
 import io.outboxcdc.cli.topics.EventId;
 import io.outboxcdc.cli.topics.HeaderText;
 import io.outboxcdc.client.ledger.Aggregate;
@@ -30,7 +36,9 @@ final class Comparison implements AutoCloseable {
     private final EventIds ids;
     private final VerifyOptions options;
     private final FindingSink sink;
-    private long withoutId;
+    private final Set<UUID> discardedLetters = new HashSet<>();
+private long discarded;
+private long withoutId;
     private long replays;
 
     Comparison(VerifyOptions options, FindingSink sink) {
@@ -71,6 +79,13 @@ final class Comparison implements AutoCloseable {
             }
             sink.found(record, deadLetter);
         }
+if (deadLetter && discardedLetters.contains(new DeadLetter(record).fingerprint())) {
+discarded++;
+sink.discarded();
+// Like a replay, it accounts for the row and is never a fault.
+ledger.replayed(new Sighting(ids.key(id.orElse("")), position, false, true));
+return;
+}
         if (id.isEmpty() || (uuids && EventId.parse(id.get()).isEmpty())) {
             withoutId++;
             if (deadLetter && id.isEmpty()) {
@@ -100,7 +115,13 @@ final class Comparison implements AutoCloseable {
         return tally;
     }
 
-    long withoutId() {
+void readDiscarded(Connection connection, List<MappedTable> tables) throws SQLException {
+for (MappedTable table : tables) { discardedLetters.addAll(DeadLetterJournal.of(connection, table.id()).discarded()); }
+}
+
+long discarded() { return discarded; }
+
+long withoutId() {
         return withoutId;
     }
 

@@ -69,7 +69,8 @@ public final class Verification {
             Set<TopicPartition> unreadable = topics.awaitTransactions(options.grace(), progress);
             Unread unread =
                     new Unread(TakenOffPartitions.read(database.connection(), rows.tables(), options), unreadable);
-            readRecords(topics, comparison, endsBefore, rows, slots);
+            comparison.readDiscarded(database.connection(), rows.tables());
+readRecords(topics, comparison, endsBefore, rows, slots);
             VerifyResult result = evaluate(topics, comparison, rows, slots, retention, unread);
             return new Pass(
                     result,

@@ -16,7 +16,7 @@ public final class VerifyProgress {
         this.err = err;
     }
 
-    void say(String what) {
+    public void say(String what) {
         if (System.nanoTime() - shownAt >= EVERY_NANOS) {
             shownAt = System.nanoTime();
             err.println("  " + what);

@@ -65,7 +65,7 @@ public record DeadLetter(ConsumerRecord<?, ?> record) {
         String message = message();
         Matcher origin = ORIGIN.matcher(message);
         return origin.find(message.startsWith(prefix) ? prefix.length() : 0)
-                ? Optional.ofNullable(origin.group(1))
+                ? Optional.ofNullable(origin.group(1)).filter(name -> !name.equals("(unknown)"))
                 : Optional.empty();
     }
 
