@@ -1222,6 +1222,55 @@ tests:
       - eval_time: 6m
         alertname: OutboxEventsOwed
         exp_alerts: []
+  - name: OutboxDeadLettersUnresolved fires
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_dead_letters_unresolved{database="shop", slot="outbox"}'
+        values: '1x120'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: OutboxDeadLettersUnresolved
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              database: shop
+              slot: outbox
+            exp_annotations:
+              summary: "Dead letters are unresolved (database shop, slot outbox)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdeadlettersunresolved
+  - name: OutboxDeadLettersUnresolved does not fire on the look-alike, a count that is back at zero
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_dead_letters_unresolved{database="shop", slot="outbox"}'
+        values: '1 1 0x120'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: OutboxDeadLettersUnresolved
+        exp_alerts: []
+  - name: OutboxInboxParked fires
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_inbox_parked_messages{database="shop"}'
+        values: '1x120'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: OutboxInboxParked
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              database: shop
+            exp_annotations:
+              summary: "A consumer has parked messages (database shop)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxinboxparked
+  - name: OutboxInboxParked does not fire on the look-alike, a count that is back at zero
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_inbox_parked_messages{database="shop"}'
+        values: '1 1 0x120'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: OutboxInboxParked
+        exp_alerts: []
   - name: OutboxUpkeepFailing fires
     interval: 1m
     input_series:

@@ -1,5 +1,11 @@
 package io.outboxcdc.it;
 
+import io.outboxcdc.monitor.SlotMonitor;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.io.InputStream;
+import java.io.IOException;
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.TableId;
@@ -137,6 +143,20 @@ assertThat(outbox.text("SELECT count(*) || ' ' || count(DISTINCT (at, day)) FROM
 stop("own", "own");
 }
 
+@Test void theMonitorCountsLettersUntilTheyAreResolved(@TempDir Path folder) throws Exception {
+outbox.execute("ALTER ROLE outbox_monitor PASSWORD '" + VerifyRun.PASSWORD + "'");
+insert(BAD, "f");
+insert("'unkeyed'", " ");
+Path file = Files.write(folder.resolve("monitor.properties"), List.of("sample.interval=500ms", "http.port=0", "state.file=" + folder.resolve("state"), "databases=shop", "database.shop.jdbc.url=" + RelayStack.jdbcUrl(pipeline.stack().postgres()), "database.shop.password=" + VerifyRun.PASSWORD, "database.shop.slots=outbox", "database.shop.slot.outbox.connector=main/outbox", "connect.clusters=main", "connect.main.url=" + pipeline.stack().connectUrl(), "connect.main.kafka.bootstrap.servers=" + pipeline.stack().bootstrapServers()));
+
+try (SlotMonitor monitor = WatchedPipeline.monitor(file)) {
+String total = "dead_letters_unresolved{database=\"shop\",slot=\"outbox\"} ";
+await().atMost(SOON).untilAsserted(() -> assertThat(metrics(monitor)).contains(total + 2, "KEY_MISSING"));
+run(0, "deadletters discard --reason=KEY_MISSING --yes");
+await().atMost(SOON).untilAsserted(() -> assertThat(metrics(monitor)).contains(total + 1, "TOPIC_ILLEGAL").doesNotContain("KEY_MISSING"));
+}
+}
+
 @Test void hundredThousandLettersAreRedrivenOnceAndInOrderInASmallHeapDespiteAKill() throws Exception {
 int letters = 100_000;
 outbox.execute(INSERT + "SELECT " + BAD + ", 'bulk-' || n % 100, to_jsonb(n) FROM generate_series(1, " + letters + ") AS n");
@@ -174,5 +194,9 @@ return reader.unresolved(connection, List.of(TableId.parse("outbox")), List.of("
 
 private static void awaitUnresolved(long letters) {
 await().atMost(SOON).until(() -> unresolved().values().stream().mapToLong(Long::longValue).sum(), count -> count == letters);
+}
+
+private static String metrics(SlotMonitor monitor) throws IOException {
+try (InputStream page = monitor.url().resolve("metrics").toURL().openStream()) { return new String(page.readAllBytes(), UTF_8); }
 }
 }

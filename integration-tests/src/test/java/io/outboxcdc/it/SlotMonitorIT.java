@@ -82,7 +82,7 @@ class SlotMonitorIT {
         await().atMost(SOON).untilAsserted(() -> {
             // Nobody sends again what a former test has given up.
             watched.execute("UPDATE outbox_slot SET owes_events = false");
-            assertThat(firing(watched.monitor())).isSubsetOf("OutboxDeadLetters");
+            assertThat(firing(watched.monitor())).isSubsetOf("OutboxDeadLetters", "OutboxDeadLettersUnresolved");
         });
         watched.execute("UPDATE outbox_slot SET owes_events = false");
         watched.forgetTold();
@@ -105,15 +105,15 @@ class SlotMonitorIT {
         limitSlotsTo("40GB");
         try (SlotMonitor monitor = usualMonitor(own, settings.toArray(String[]::new))) {
             await().atMost(SOON).until(() -> samples(monitor) >= 5);
-            assertThat(firing(monitor)).isSubsetOf("OutboxDeadLetters");
+            assertThat(firing(monitor)).isSubsetOf("OutboxDeadLetters", "OutboxDeadLettersUnresolved");
 
             keepBusy(monitor, 12);
-            assertThat(firing(monitor)).isSubsetOf("OutboxDeadLetters");
+            assertThat(firing(monitor)).isSubsetOf("OutboxDeadLetters", "OutboxDeadLettersUnresolved");
 
             // With a limit no slot fills the disk, and nothing is foretold of it.
             limitSlotsTo("-1");
             keepBusy(monitor, 8);
-            assertThat(firing(monitor)).isSubsetOf("OutboxDeadLetters", "OutboxPreflight");
+            assertThat(firing(monitor)).isSubsetOf("OutboxDeadLetters", "OutboxDeadLettersUnresolved", "OutboxPreflight");
         } finally {
             watched.execute("ALTER SYSTEM RESET max_slot_wal_keep_size");
             watched.execute("SELECT pg_reload_conf()");
@@ -310,7 +310,7 @@ class SlotMonitorIT {
                     .until(() -> slot(monitor).path("state").asText().equals("OK"));
             await().during(Duration.ofSeconds(3))
                     .atMost(SOON)
-                    .untilAsserted(() -> assertThat(firing(monitor)).isSubsetOf("OutboxDeadLetters"));
+                    .untilAsserted(() -> assertThat(firing(monitor)).isSubsetOf("OutboxDeadLetters", "OutboxDeadLettersUnresolved"));
         }
     }
 

@@ -22,7 +22,8 @@ final class DatabaseEnd {
         return switch (rule) {
             case DATABASE_UNREADABLE -> "It is reachable again.";
             case UPKEEP_FAILING -> "No maintenance run has failed since.";
-            case PREFLIGHT -> "No findings remain.";
+            case INBOX_PARKED -> "No message is parked now.";
+case PREFLIGHT -> "No findings remain.";
             case RELAY_LATE, RELAY_VERY_LATE ->
                 database.lastKnown()
                         .flatMap(ServerFacts::relay)

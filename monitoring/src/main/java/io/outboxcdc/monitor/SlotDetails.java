@@ -130,8 +130,9 @@ final class SlotDetails {
                 Optional.of(
                         Words.count(Math.round(value), "row") + " in the last ten minutes"
                                 + (FLOWING.contains(state) ? "; other rows flow." : ".")
-                                + " outboxctl tail --bootstrap-servers KAFKA --topics outbox.dead-letter --from-beginning shows the reasons.");
-            case HEARTBEAT_AGE_SECONDS -> Optional.of("The newest one is " + Words.duration(value) + " old.");
+                                + " outboxctl deadletters list shows the reasons.");
+            case DEAD_LETTERS_UNRESOLVED -> Optional.of(Words.count(Math.round(value), "letter") + " to redrive or discard. Run outboxctl deadletters list.");
+case HEARTBEAT_AGE_SECONDS -> Optional.of("The newest one is " + Words.duration(value) + " old.");
             case LAG_SECONDS -> Optional.of("They are " + Words.duration(value) + " late.");
             case SPILLED_RECENTLY_BYTES ->
                 Optional.of(Words.bytes(Math.round(value)) + " in the last ten minutes, for large transactions.");

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.monitor.metric.UnresolvedWatch;
 import io.outboxcdc.monitor.act.Actions;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
@@ -64,6 +65,7 @@ public final class SlotMonitor implements AutoCloseable {
     private final KafkaWatch watch = new KafkaWatch();
     private final AlertDetails details;
     private final UpkeepSchedule upkeep;
+private final UnresolvedWatch unresolved;
     private volatile View view = View.NONE;
     private final ReadOnlyServer server;
     private final ScheduledExecutorService loop;
@@ -85,7 +87,8 @@ public final class SlotMonitor implements AutoCloseable {
                 configuration.secrets(), configuration.thresholds().writerAge());
         this.actions = new Actions(configuration.actions(), sources);
         this.upkeep = new UpkeepSchedule(configuration.upkeeps());
-        this.stateFile = new StateFile(configuration.stateFile());
+        this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
+this.stateFile = new StateFile(configuration.stateFile());
         this.server = ReadOnlyServer.start(
                 configuration.httpAddress(),
                 configuration.httpPort(),
@@ -158,7 +161,8 @@ public final class SlotMonitor implements AutoCloseable {
         if (samples > 0) {
             save(clock.instant());
         }
-        sources.close();
+        unresolved.close();
+sources.close();
     }
 
     private void restore() {
@@ -200,8 +204,9 @@ public final class SlotMonitor implements AutoCloseable {
         watch.take(snapshot);
         actions.after(snapshot);
         Instant now = snapshot.time();
-        List<Measurement> measurements = Measurements.of(
-                snapshot, new Measurements.Extras(samples, actions.counts(now), watch, upkeep.counts()));
+        List<Measurement> measurements = new ArrayList<>(Measurements.of(
+                snapshot, new Measurements.Extras(samples, actions.counts(now), watch, upkeep.counts())));
+measurements.addAll(unresolved.measure(snapshot));
         List<Alert> alerts = engine.evaluate(now, measurements, details.of(snapshot, measurements, upkeep.counts()));
         view = view.after(snapshot, measurements, alerts, Histories.of(sampler.histories()));
         couriers.forEach(courier -> courier.take(alerts));

@@ -39,7 +39,9 @@ public enum Metric {
     HEARTBEAT_AGE_SECONDS(Of.SLOT, "Age of the latest heartbeat visible to a read_committed consumer"),
     DEAD_LETTERS(Kind.COUNTER, Of.SLOT, "Dead letters since monitoring began"),
     DEAD_LETTERS_RECENTLY(Of.SLOT, "Dead letters in the last ten minutes"),
-    OUTBOX_ROWS(Of.SLOT, "Estimated rows in the outbox"),
+DEAD_LETTERS_UNRESOLVED(Of.SLOT, "Dead letters that were neither redriven nor discarded"),
+DEAD_LETTERS_UNRESOLVED_BY_REASON(Of.SLOT_REASON, "Unresolved dead letters, for each reason that has any"),
+OUTBOX_ROWS(Of.SLOT, "Estimated rows in the outbox"),
     OUTBOX_BYTES(Of.SLOT, "Size of the outbox with its indexes"),
     OUTBOX_PARTITIONS(Of.SLOT, "Partitions of the outbox"),
     OUTBOX_PARTITIONS_AHEAD_SECONDS(Of.SLOT, "Time until the last partition ends; +Inf without time partitioning"),
@@ -69,7 +71,8 @@ public enum Metric {
     RELAY_OLDEST_EVENT_SECONDS(Of.DATABASE, "Age of the oldest event waiting for the polling relay; 0 if none"),
     RELAY_INSTANCES(Of.DATABASE, "Running polling relay instances"),
 
-    UPKEEP_ROUNDS(Kind.COUNTER, Of.UPKEEP, "Maintenance runs; only if the monitor runs maintenance"),
+INBOX_PARKED_MESSAGES(Of.DATABASE, "Parked messages in all inboxes of the database"),
+UPKEEP_ROUNDS(Kind.COUNTER, Of.UPKEEP, "Maintenance runs; only if the monitor runs maintenance"),
     UPKEEP_FAILING(Of.DATABASE, "Whether the last maintenance run failed"),
 
     CONNECT_UP(Of.CLUSTER, "Whether Kafka Connect is reachable"),
@@ -100,7 +103,8 @@ public enum Metric {
     public enum Of {
         SLOT("database", "slot"),
         SLOT_STATE("database", "slot", "state"),
-        DATABASE("database"),
+        SLOT_REASON("database", "slot", "reason"),
+DATABASE("database"),
         CLUSTER("cluster"),
         CONNECTOR("cluster", "connector"),
         GROUP("cluster", "group", "topic"),
