@@ -1,16 +1,16 @@
 package io.outboxcdc.cli;
 
-import io.outboxcdc.cli.inbox.InboxCommand;
-import io.outboxcdc.cli.deadletters.DeadLettersCommand;
 import io.outboxcdc.cli.bench.BenchCommand;
 import io.outboxcdc.cli.completion.CompletionCommand;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.cli.consume.ConsumeCommand;
+import io.outboxcdc.cli.deadletters.DeadLettersCommand;
 import io.outboxcdc.cli.demo.DemoCommand;
 import io.outboxcdc.cli.deploy.DeployCommand;
 import io.outboxcdc.cli.find.FindCommand;
+import io.outboxcdc.cli.inbox.InboxCommand;
 import io.outboxcdc.cli.init.InitCommand;
 import io.outboxcdc.cli.maintain.MaintainCommand;
 import io.outboxcdc.cli.replay.ReplayCommand;
@@ -64,8 +64,8 @@ import java.util.regex.Pattern;
             BenchCommand.class,
             MaintainCommand.class,
             SlotCommand.class,
-DeadLettersCommand.class,
-InboxCommand.class,
+            DeadLettersCommand.class,
+            InboxCommand.class,
             CompletionCommand.class,
             HelpCommand.class
         })

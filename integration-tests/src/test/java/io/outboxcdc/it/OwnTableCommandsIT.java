@@ -186,8 +186,7 @@ class OwnTableCommandsIT extends OperatedPipeline {
         return start(name, includeList, settings);
     }
 
-    static Map<String, String> start(String name, String includeList, Map<String, String> settings)
-            throws Exception {
+    static Map<String, String> start(String name, String includeList, Map<String, String> settings) throws Exception {
         Map<String, String> config = ConnectClient.settings(JSON.readTree(TestHome.path()
                 .resolve("connector-configs/outbox-connector.json")
                 .toFile()));

@@ -262,9 +262,15 @@ class RelayIT {
                         .isZero());
         relay.awaitMetric("outbox_relay_dead_letters_total", 2);
 
-Outboxctl redrive = Outboxctl.startWith(Map.of("JDBC_URL", stack.parts().postgres().jdbcUrl(), "KAFKA_BOOTSTRAP_SERVERS", stack.parts().bootstrapServers()), ("deadletters redrive --yes --set aggregate_id=q " + withoutKey).split(" "));
-assertThat(redrive.awaitExit(SOON)).as(redrive.everything()).isZero();
-topics.await("outbox.event.poison", withoutKey, SOON);
+        Outboxctl redrive = Outboxctl.startWith(
+                Map.of(
+                        "JDBC_URL",
+                        stack.parts().postgres().jdbcUrl(),
+                        "KAFKA_BOOTSTRAP_SERVERS",
+                        stack.parts().bootstrapServers()),
+                ("deadletters redrive --yes --set aggregate_id=q " + withoutKey).split(" "));
+        assertThat(redrive.awaitExit(SOON)).as(redrive.everything()).isZero();
+        topics.await("outbox.event.poison", withoutKey, SOON);
     }
 
     /** What would break: leases that are prolonged while batches are marked fail, and their shards go from one to the other. */

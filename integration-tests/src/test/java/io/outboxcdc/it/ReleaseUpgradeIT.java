@@ -135,9 +135,11 @@ class ReleaseUpgradeIT {
         assertThat(verify.count("lost")).isZero();
         assertThat(verify.count("dead_lettered")).isEqualTo(1);
 
-Outboxctl redrive = Outboxctl.startWith(Map.of("JDBC_URL", stack.postgres().jdbcUrl(), "KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers()), "deadletters redrive --all --set aggregate_type=repaired --yes".split(" "));
-assertThat(redrive.awaitExit(SOON)).as(redrive.everything()).isZero();
-assertThat(VerifyRun.of(stack, folder).count("dead_lettered")).isZero();
+        Outboxctl redrive = Outboxctl.startWith(
+                Map.of("JDBC_URL", stack.postgres().jdbcUrl(), "KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers()),
+                "deadletters redrive --all --set aggregate_type=repaired --yes".split(" "));
+        assertThat(redrive.awaitExit(SOON)).as(redrive.everything()).isZero();
+        assertThat(VerifyRun.of(stack, folder).count("dead_lettered")).isZero();
     }
 
     @Test

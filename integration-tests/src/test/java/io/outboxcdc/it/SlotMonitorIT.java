@@ -113,7 +113,8 @@ class SlotMonitorIT {
             // With a limit no slot fills the disk, and nothing is foretold of it.
             limitSlotsTo("-1");
             keepBusy(monitor, 8);
-            assertThat(firing(monitor)).isSubsetOf("OutboxDeadLetters", "OutboxDeadLettersUnresolved", "OutboxPreflight");
+            assertThat(firing(monitor))
+                    .isSubsetOf("OutboxDeadLetters", "OutboxDeadLettersUnresolved", "OutboxPreflight");
         } finally {
             watched.execute("ALTER SYSTEM RESET max_slot_wal_keep_size");
             watched.execute("SELECT pg_reload_conf()");
@@ -310,7 +311,8 @@ class SlotMonitorIT {
                     .until(() -> slot(monitor).path("state").asText().equals("OK"));
             await().during(Duration.ofSeconds(3))
                     .atMost(SOON)
-                    .untilAsserted(() -> assertThat(firing(monitor)).isSubsetOf("OutboxDeadLetters", "OutboxDeadLettersUnresolved"));
+                    .untilAsserted(() ->
+                            assertThat(firing(monitor)).isSubsetOf("OutboxDeadLetters", "OutboxDeadLettersUnresolved"));
         }
     }
 

@@ -84,8 +84,10 @@ final class DatabaseDetails {
                     .flatMap(UpkeepCounts::failure)
                     .ifPresent(why -> sentences.add(Words.sentence("The last maintenance run failed: " + why)));
         }
-        if (rule == AlertRule.INBOX_PARKED) { sentences.add("Later messages with the same keys are blocked. Run outboxctl inbox list."); }
-if (rule == AlertRule.PREFLIGHT) {
+        if (rule == AlertRule.INBOX_PARKED) {
+            sentences.add("Later messages with the same keys are blocked. Run outboxctl inbox list.");
+        }
+        if (rule == AlertRule.PREFLIGHT) {
             sentences.addAll(database.preflight());
         }
         return String.join("\n", sentences);

@@ -23,7 +23,7 @@ final class DatabaseEnd {
             case DATABASE_UNREADABLE -> "It is reachable again.";
             case UPKEEP_FAILING -> "No maintenance run has failed since.";
             case INBOX_PARKED -> "No message is parked now.";
-case PREFLIGHT -> "No findings remain.";
+            case PREFLIGHT -> "No findings remain.";
             case RELAY_LATE, RELAY_VERY_LATE ->
                 database.lastKnown()
                         .flatMap(ServerFacts::relay)

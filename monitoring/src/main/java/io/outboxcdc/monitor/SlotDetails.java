@@ -127,12 +127,13 @@ final class SlotDetails {
     private static Optional<String> figure(Metric metric, double value, SlotState state) {
         return switch (metric) {
             case DEAD_LETTERS_RECENTLY ->
-                Optional.of(
-                        Words.count(Math.round(value), "row") + " in the last ten minutes"
-                                + (FLOWING.contains(state) ? "; other rows flow." : ".")
-                                + " outboxctl deadletters list shows the reasons.");
-            case DEAD_LETTERS_UNRESOLVED -> Optional.of(Words.count(Math.round(value), "letter") + " to redrive or discard. Run outboxctl deadletters list.");
-case HEARTBEAT_AGE_SECONDS -> Optional.of("The newest one is " + Words.duration(value) + " old.");
+                Optional.of(Words.count(Math.round(value), "row") + " in the last ten minutes"
+                        + (FLOWING.contains(state) ? "; other rows flow." : ".")
+                        + " outboxctl deadletters list shows the reasons.");
+            case DEAD_LETTERS_UNRESOLVED ->
+                Optional.of(Words.count(Math.round(value), "letter")
+                        + " to redrive or discard. Run outboxctl deadletters list.");
+            case HEARTBEAT_AGE_SECONDS -> Optional.of("The newest one is " + Words.duration(value) + " old.");
             case LAG_SECONDS -> Optional.of("They are " + Words.duration(value) + " late.");
             case SPILLED_RECENTLY_BYTES ->
                 Optional.of(Words.bytes(Math.round(value)) + " in the last ten minutes, for large transactions.");

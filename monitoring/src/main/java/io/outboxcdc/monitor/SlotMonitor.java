@@ -1,6 +1,5 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.monitor.metric.UnresolvedWatch;
 import io.outboxcdc.monitor.act.Actions;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
@@ -14,6 +13,7 @@ import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.metric.KafkaWatch;
 import io.outboxcdc.monitor.metric.Measurement;
 import io.outboxcdc.monitor.metric.Measurements;
+import io.outboxcdc.monitor.metric.UnresolvedWatch;
 import io.outboxcdc.monitor.sample.Sampler;
 import io.outboxcdc.monitor.sample.Snapshot;
 import io.outboxcdc.monitor.sample.Sources;
@@ -65,7 +65,7 @@ public final class SlotMonitor implements AutoCloseable {
     private final KafkaWatch watch = new KafkaWatch();
     private final AlertDetails details;
     private final UpkeepSchedule upkeep;
-private final UnresolvedWatch unresolved;
+    private final UnresolvedWatch unresolved;
     private volatile View view = View.NONE;
     private final ReadOnlyServer server;
     private final ScheduledExecutorService loop;
@@ -88,7 +88,7 @@ private final UnresolvedWatch unresolved;
         this.actions = new Actions(configuration.actions(), sources);
         this.upkeep = new UpkeepSchedule(configuration.upkeeps());
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
-this.stateFile = new StateFile(configuration.stateFile());
+        this.stateFile = new StateFile(configuration.stateFile());
         this.server = ReadOnlyServer.start(
                 configuration.httpAddress(),
                 configuration.httpPort(),
@@ -162,7 +162,7 @@ this.stateFile = new StateFile(configuration.stateFile());
             save(clock.instant());
         }
         unresolved.close();
-sources.close();
+        sources.close();
     }
 
     private void restore() {
@@ -206,7 +206,7 @@ sources.close();
         Instant now = snapshot.time();
         List<Measurement> measurements = new ArrayList<>(Measurements.of(
                 snapshot, new Measurements.Extras(samples, actions.counts(now), watch, upkeep.counts())));
-measurements.addAll(unresolved.measure(snapshot));
+        measurements.addAll(unresolved.measure(snapshot));
         List<Alert> alerts = engine.evaluate(now, measurements, details.of(snapshot, measurements, upkeep.counts()));
         view = view.after(snapshot, measurements, alerts, Histories.of(sampler.histories()));
         couriers.forEach(courier -> courier.take(alerts));

@@ -1,37 +1,52 @@
 package io.outboxcdc.cli.deadletters;
 
 import io.outboxcdc.cli.console.Confirmation;
-import java.sql.SQLException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+import java.sql.SQLException;
+
 /** Resolves letters without publishing their events. */
-@Command(name = "discard", description = {"Marks dead letters as resolved without publishing their events. They can no longer be redriven.", "The rows and Kafka records stay. Needs the privileges of the outbox's owner."}, footer = {"Example:", "  outboxctl deadletters discard --reason PAYLOAD_MISSING --yes"},
-exitCodeList = {"0:discarded, or nothing to do", "1:failed", "2:invalid arguments"})
+@Command(
+        name = "discard",
+        description = {
+            "Marks dead letters as resolved without publishing their events. They can no longer be redriven.",
+            "The rows and Kafka records stay. Needs the privileges of the outbox's owner."
+        },
+        footer = {"Example:", "  outboxctl deadletters discard --reason PAYLOAD_MISSING --yes"},
+        exitCodeList = {"0:discarded, or nothing to do", "1:failed", "2:invalid arguments"})
 final class DiscardLettersCommand extends LetterCommand {
 
-@Mixin private LetterSelection selection = new LetterSelection();
+    @Mixin
+    private LetterSelection selection = new LetterSelection();
 
-@Mixin private Confirmation confirmation = new Confirmation();
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
 
-@Override void validate() { selection.validate(true); }
+    @Override
+    void validate() {
+        selection.validate(true);
+    }
 
-@Override int run(LetterSource source) throws SQLException, InterruptedException {
-StagedLetters letters = new StagedLetters(source);
-long selected = letters.load(selection, (letter, row) -> "", output);
-output.put("discarded", 0);
-if (selected == 0) { return output.finish("nothing-to-do", 0); }
-if (confirmation.isDryRun()) {
-output.say("Dry run: nothing was changed.");
-return output.finish("dry-run", 0);
-}
-confirmation.require();
-source.connection().setAutoCommit(false);
-letters.journal();
-letters.resolve("discarded", "SELECT target, event FROM letter WHERE selected");
-source.connection().commit();
-output.put("discarded", selected);
-output.say("Discarded: " + selected);
-return output.finish("discarded", 0);
-}
+    @Override
+    int run(LetterSource source) throws SQLException, InterruptedException {
+        StagedLetters letters = new StagedLetters(source);
+        long selected = letters.load(selection, (letter, row) -> "", output);
+        output.put("discarded", 0);
+        if (selected == 0) {
+            return output.finish("nothing-to-do", 0);
+        }
+        if (confirmation.isDryRun()) {
+            output.say("Dry run: nothing was changed.");
+            return output.finish("dry-run", 0);
+        }
+        confirmation.require();
+        source.connection().setAutoCommit(false);
+        letters.journal();
+        letters.resolve("discarded", "SELECT target, event FROM letter WHERE selected");
+        source.connection().commit();
+        output.put("discarded", selected);
+        output.say("Discarded: " + selected);
+        return output.finish("discarded", 0);
+    }
 }

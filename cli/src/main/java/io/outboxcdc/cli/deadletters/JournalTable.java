@@ -4,12 +4,13 @@ import io.outboxcdc.admin.deadletter.DeadLetterJournal;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.tables.Sql;
+
 import java.sql.SQLException;
 
 /** Creates a {@link DeadLetterJournal} on first use, since an outbox need not have been installed by our scripts. */
 final class JournalTable {
 
-private static final String CREATE = """
+    private static final String CREATE = """
             CREATE TABLE %1$s (
                 topic_id text, record_partition int, record_offset bigint, record_millis bigint NOT NULL,
                 letter_fingerprint uuid NOT NULL, event_id text NOT NULL, reason text NOT NULL,
@@ -20,8 +21,8 @@ private static final String CREATE = """
             CREATE INDEX ON %1$s (topic_id, record_partition, record_offset) WHERE state = 'unresolved';
             COMMENT ON TABLE %1$s IS 'Which dead letters are resolved. Written by outboxctl deadletters.'""";
 
-/** Replaces default privileges: the outbox's owner writes, and monitors and the outbox's readers read. */
-private static final String PRIVILEGES = """
+    /** Replaces default privileges: the outbox's owner writes, and monitors and the outbox's readers read. */
+    private static final String PRIVILEGES = """
             WITH given AS (SELECT ?::regclass AS journal, ?::regclass AS outbox),
             acl AS (SELECT oid, relacl FROM pg_class UNION ALL SELECT attrelid, attacl FROM pg_attribute),
             granted AS (SELECT oid, privilege_type, grantee, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END AS role
@@ -33,18 +34,22 @@ private static final String PRIVILEGES = """
             UNION SELECT format('ALTER TABLE %s OWNER TO %s', journal, relowner::regrole), 3 FROM pg_class, given WHERE oid = outbox
             ORDER BY 2""";
 
-private JournalTable() {}
+    private JournalTable() {}
 
-static TableId ensure(LetterSource source, TableId outbox) throws SQLException {
-DeadLetterJournal journal = DeadLetterJournal.of(source.connection(), outbox);
-TableId table = journal.table();
-if (!journal.exists()) {
-source.execute(CREATE.formatted(table.sql()));
-for (String statement : Sql.texts(source.connection(), PRIVILEGES, table.sql(), outbox.sql())) { source.execute(statement); }
-if (source.outbox().routed(source.connection()).contains(table)) {
-throw new CommandFailure("Resolved letters are recorded in " + table + ", which the connector would route as an outbox. Narrow its table.include.list. Nothing was changed.");
-}
-}
-return table;
-}
+    static TableId ensure(LetterSource source, TableId outbox) throws SQLException {
+        DeadLetterJournal journal = DeadLetterJournal.of(source.connection(), outbox);
+        TableId table = journal.table();
+        if (!journal.exists()) {
+            source.execute(CREATE.formatted(table.sql()));
+            for (String statement : Sql.texts(source.connection(), PRIVILEGES, table.sql(), outbox.sql())) {
+                source.execute(statement);
+            }
+            if (source.outbox().routed(source.connection()).contains(table)) {
+                throw new CommandFailure(
+                        "Resolved letters are recorded in " + table
+                                + ", which the connector would route as an outbox. Narrow its table.include.list. Nothing was changed.");
+            }
+        }
+        return table;
+    }
 }

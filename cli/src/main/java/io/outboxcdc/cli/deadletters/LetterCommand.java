@@ -14,12 +14,6 @@ import io.outboxcdc.cli.topics.EventTopics;
 import io.outboxcdc.cli.topics.TopicReading;
 import io.outboxcdc.cli.verify.VerifyProgress;
 import io.outboxcdc.stack.PostgresAddress;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Properties;
-import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,47 +21,73 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.Callable;
+
 /** The options and connections that all dead-letter commands share. */
 @Command(exitCodeListHeading = "Exit codes:%n")
 abstract class LetterCommand implements Callable<Integer> {
 
-@Mixin CommandOutput output = new CommandOutput();
+    @Mixin
+    CommandOutput output = new CommandOutput();
 
-@Spec CommandSpec command = CommandSpec.create();
+    @Spec
+    CommandSpec command = CommandSpec.create();
 
-@Mixin private DatabaseArgument database = new DatabaseArgument();
+    @Mixin
+    private DatabaseArgument database = new DatabaseArgument();
 
-@Mixin private KafkaArguments kafka = new KafkaArguments();
+    @Mixin
+    private KafkaArguments kafka = new KafkaArguments();
 
-@Mixin private PipelineArguments pipeline = new PipelineArguments();
+    @Mixin
+    private PipelineArguments pipeline = new PipelineArguments();
 
-@Mixin private TopicArguments topics = new TopicArguments();
+    @Mixin
+    private TopicArguments topics = new TopicArguments();
 
-@Option(names = "--table", paramLabel = "TABLE", description = "Outbox table (default: all tables of the connector, or public.outbox).")
-private List<String> tables = new ArrayList<>();
+    @Option(
+            names = "--table",
+            paramLabel = "TABLE",
+            description = "Outbox table (default: all tables of the connector, or public.outbox).")
+    private List<String> tables = new ArrayList<>();
 
-/** Checks the arguments before anything is contacted. */
-abstract void validate();
+    /** Checks the arguments before anything is contacted. */
+    abstract void validate();
 
-abstract int run(LetterSource source) throws SQLException, InterruptedException;
+    abstract int run(LetterSource source) throws SQLException, InterruptedException;
 
-@Override public final Integer call() throws InterruptedException {
-validate();
-PostgresAddress address = database.address();
-Properties client = kafka.client();
-OutboxTables outbox = new OutboxTables(pipeline.read(), tables);
-EventTopics names = topics.topics(outbox.connector());
-if (names.deadLetters().isEmpty()) {
-output.say("The connector has no dead-letter topic. To read a former one, pass --dead-letter-topic.");
-return output.finish("nothing-to-do", 0);
-}
-try (Connection connection = address.connect()) {
-List<MappedTable> selected = outbox.selected(connection);
-TopicReading.check(client);
-try (TopicScanner scanner = new TopicScanner(client)) {
-return run(new LetterSource(connection, scanner, outbox, selected, names, new VerifyProgress(command.commandLine().getErr())));
-}
-} catch (KafkaException e) { throw new CommandFailure(TopicReading.failure(client, e), e); }
-catch (SQLException e) { throw Sql.failure(address, e, "Use a member of the role that owns the outbox."); }
-}
+    @Override
+    public final Integer call() throws InterruptedException {
+        validate();
+        PostgresAddress address = database.address();
+        Properties client = kafka.client();
+        OutboxTables outbox = new OutboxTables(pipeline.read(), tables);
+        EventTopics names = topics.topics(outbox.connector());
+        if (names.deadLetters().isEmpty()) {
+            output.say("The connector has no dead-letter topic. To read a former one, pass --dead-letter-topic.");
+            return output.finish("nothing-to-do", 0);
+        }
+        try (Connection connection = address.connect()) {
+            List<MappedTable> selected = outbox.selected(connection);
+            TopicReading.check(client);
+            try (TopicScanner scanner = new TopicScanner(client)) {
+                return run(new LetterSource(
+                        connection,
+                        scanner,
+                        outbox,
+                        selected,
+                        names,
+                        new VerifyProgress(command.commandLine().getErr())));
+            }
+        } catch (KafkaException e) {
+            throw new CommandFailure(TopicReading.failure(client, e), e);
+        } catch (SQLException e) {
+            throw Sql.failure(address, e, "Use a member of the role that owns the outbox.");
+        }
+    }
 }

@@ -2,15 +2,35 @@ package io.outboxcdc.cli.deadletters;
 
 import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
+
 import java.time.Instant;
 
 /** A letter without its row, for text and JSON output. */
-record LetterView(String id, String state, String reason, String message, String table, String topic, String position, String timestamp) {
+record LetterView(
+        String id,
+        String state,
+        String reason,
+        String message,
+        String table,
+        String topic,
+        String position,
+        String timestamp) {
 
-static LetterView of(DeadLetterReader.Entry entry) {
-DeadLetter letter = entry.letter();
-return new LetterView(letter.id(), entry.state(), letter.reason(), letter.message(), entry.outbox().toString(), letter.record().topic(), letter.position(), Instant.ofEpochMilli(letter.record().timestamp()).toString());
-}
+    static LetterView of(DeadLetterReader.Entry entry) {
+        DeadLetter letter = entry.letter();
+        return new LetterView(
+                letter.id(),
+                entry.state(),
+                letter.reason(),
+                letter.message(),
+                entry.outbox().toString(),
+                letter.record().topic(),
+                letter.position(),
+                Instant.ofEpochMilli(letter.record().timestamp()).toString());
+    }
 
-String line() { return "%-10s %-24s  %-10s  %-20s %s".formatted(position, timestamp, state, reason, id.isEmpty() ? "(no id)" : id); }
+    String line() {
+        return "%-10s %-24s  %-10s  %-20s %s"
+                .formatted(position, timestamp, state, reason, id.isEmpty() ? "(no id)" : id);
+    }
 }

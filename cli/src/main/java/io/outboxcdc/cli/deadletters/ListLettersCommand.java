@@ -1,45 +1,63 @@
 package io.outboxcdc.cli.deadletters;
 
 import io.outboxcdc.cli.console.ListLimit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Counts letters by reason and lists the oldest. */
-@Command(name = "list", description = "Lists unresolved dead letters, oldest first, and counts them by reason. Shows no payload.", footer = {"Example:", "  outboxctl deadletters list --reason TYPE_NOT_ALLOWED"},
-exitCodeList = {"0:none is unresolved", "1:could not check", "2:invalid arguments", "3:some are unresolved"})
+@Command(
+        name = "list",
+        description = "Lists unresolved dead letters, oldest first, and counts them by reason. Shows no payload.",
+        footer = {"Example:", "  outboxctl deadletters list --reason TYPE_NOT_ALLOWED"},
+        exitCodeList = {"0:none is unresolved", "1:could not check", "2:invalid arguments", "3:some are unresolved"})
 final class ListLettersCommand extends LetterCommand {
 
-@Mixin private LetterSelection selection = new LetterSelection();
+    @Mixin
+    private LetterSelection selection = new LetterSelection();
 
-@Mixin private ListLimit limit = new ListLimit();
+    @Mixin
+    private ListLimit limit = new ListLimit();
 
-@Option(names = "--include-resolved", description = "Also list redriven and discarded letters.")
-private boolean includeResolved;
+    @Option(names = "--include-resolved", description = "Also list redriven and discarded letters.")
+    private boolean includeResolved;
 
-@Override void validate() { selection.validate(false); }
+    @Override
+    void validate() {
+        selection.validate(false);
+    }
 
-@Override int run(LetterSource source) throws SQLException {
-List<LetterView> letters = new ArrayList<>();
-Map<String, Long> reasons = new TreeMap<>();
-AtomicLong matched = new AtomicLong();
-source.scan(includeResolved, batch -> batch.stream().filter(entry -> selection.matches(entry.letter())).forEach(entry -> {
-if (entry.unresolved()) { reasons.merge(entry.letter().reason(), 1L, Long::sum); }
-if (matched.incrementAndGet() <= limit.value()) { letters.add(LetterView.of(entry)); }
-}));
-long unresolved = reasons.values().stream().mapToLong(Long::longValue).sum();
-output.put("unresolved", unresolved);
-output.put("reasons", reasons);
-output.put("letters", letters);
-limit.print(output, letters.stream().map(LetterView::line).toList(), matched.get());
-output.say("Unresolved dead letters " + source.scope() + ": " + unresolved);
-reasons.forEach((reason, count) -> output.say("  " + reason + ": " + count));
-return unresolved == 0 ? output.finish("clean", 0) : output.finish("unresolved", 3);
-}
+    @Override
+    int run(LetterSource source) throws SQLException {
+        List<LetterView> letters = new ArrayList<>();
+        Map<String, Long> reasons = new TreeMap<>();
+        AtomicLong matched = new AtomicLong();
+        source.scan(
+                includeResolved,
+                batch -> batch.stream()
+                        .filter(entry -> selection.matches(entry.letter()))
+                        .forEach(entry -> {
+                            if (entry.unresolved()) {
+                                reasons.merge(entry.letter().reason(), 1L, Long::sum);
+                            }
+                            if (matched.incrementAndGet() <= limit.value()) {
+                                letters.add(LetterView.of(entry));
+                            }
+                        }));
+        long unresolved = reasons.values().stream().mapToLong(Long::longValue).sum();
+        output.put("unresolved", unresolved);
+        output.put("reasons", reasons);
+        output.put("letters", letters);
+        limit.print(output, letters.stream().map(LetterView::line).toList(), matched.get());
+        output.say("Unresolved dead letters " + source.scope() + ": " + unresolved);
+        reasons.forEach((reason, count) -> output.say("  " + reason + ": " + count));
+        return unresolved == 0 ? output.finish("clean", 0) : output.finish("unresolved", 3);
+    }
 }

@@ -21,7 +21,7 @@ final class EventTrace implements FindingSink {
     enum Status {
         DELIVERED(0, ""),
         DEAD_LETTERED(3, "Run outboxctl deadletters redrive, or discard."),
-DISCARDED(3, "It was dead-lettered, and an operator chose not to publish it."),
+        DISCARDED(3, "It was dead-lettered, and an operator chose not to publish it."),
         LOST(
                 3,
                 "The row is in the outbox, but not in Kafka, and the slot will not deliver it. Run outboxctl slot recover."),
@@ -44,13 +44,14 @@ DISCARDED(3, "It was dead-lettered, and an operator chose not to publish it."),
     private final List<RecordView> records = new ArrayList<>();
     private final Set<Kind> findings = EnumSet.noneOf(Kind.class);
     private boolean delivered;
-private boolean discarded;
+    private boolean discarded;
 
     @Override
     public void restart() {
         records.clear();
         findings.clear();
-        delivered = false; discarded = false;
+        delivered = false;
+        discarded = false;
     }
 
     @Override
@@ -60,15 +61,19 @@ private boolean discarded;
 
     @Override
     public void found(ConsumerRecord<?, ?> record, boolean deadLetter) {
-        delivered |= !deadLetter; discarded = false;
+        delivered |= !deadLetter;
+        discarded = false;
         if (records.size() < MAX_RECORDS) {
             records.add(RecordView.of(record));
         }
     }
 
-    @Override public void discarded() { discarded = true; }
+    @Override
+    public void discarded() {
+        discarded = true;
+    }
 
-List<RecordView> records() {
+    List<RecordView> records() {
         return records;
     }
 
@@ -83,7 +88,9 @@ List<RecordView> records() {
         if (delivered) {
             return Status.DELIVERED;
         }
-        if (discarded) { return Status.DISCARDED; }
-return records.isEmpty() ? Status.UNKNOWN : Status.DEAD_LETTERED;
+        if (discarded) {
+            return Status.DISCARDED;
+        }
+        return records.isEmpty() ? Status.UNKNOWN : Status.DEAD_LETTERED;
     }
 }

@@ -1,7 +1,6 @@
 package io.outboxcdc.cli.replay;
 
 import io.outboxcdc.admin.catalog.CatalogTable.Column;
-import java.util.LinkedHashMap;
 import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.cli.tables.MappedTable;
@@ -10,6 +9,7 @@ import io.outboxcdc.cli.tables.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,11 +104,13 @@ public final class ReplayQueue {
 
     /** Loads the queued rows, and removes and returns those that today's constraints reject. Changes no outbox. */
     public List<Refusal> load(Optional<ReplayMarker> marker) throws SQLException {
-return loadReplacing(outbox -> marker.map(mark -> Map.of(outbox.column(ColumnRole.HEADERS).name(), mark.addedTo(outbox))).orElse(Map.of()));
-}
+        return loadReplacing(outbox -> marker.map(
+                        mark -> Map.of(outbox.column(ColumnRole.HEADERS).name(), mark.addedTo(outbox)))
+                .orElse(Map.of()));
+    }
 
-/** Like {@link #load}, with SQL expressions in place of some {@linkplain #settableColumns columns}. */
-public List<Refusal> loadReplacing(Function<MappedTable, Map<String, String>> replacements) throws SQLException {
+    /** Like {@link #load}, with SQL expressions in place of some {@linkplain #settableColumns columns}. */
+    public List<Refusal> loadReplacing(Function<MappedTable, Map<String, String>> replacements) throws SQLException {
         // Autovacuum ignores temporary tables, and writers may be waiting for these plans.
         Sql.execute(connection, "ANALYZE again");
         for (EventTable source : sources) {
@@ -150,16 +152,23 @@ public List<Refusal> loadReplacing(Function<MappedTable, Map<String, String>> re
         return Sql.number(connection, "SELECT count(*) FROM again");
     }
 
-public static List<String> settableColumns(MappedTable outbox) {
-return EventTable.preserved(outbox).stream().filter(column -> !EventTable.isCreatedAt(column)).map(Column::name).toList();
-}
+    public static List<String> settableColumns(MappedTable outbox) {
+        return EventTable.preserved(outbox).stream()
+                .filter(column -> !EventTable.isCreatedAt(column))
+                .map(Column::name)
+                .toList();
+    }
 
-/** The default expression of each column, in the order of the record in {@code again.data}. */
-public Map<String, String> defaults(MappedTable outbox) throws SQLException {
-Map<String, String> defaults = new LinkedHashMap<>();
-for (Column column : EventTable.preserved(outbox)) {
-defaults.put(column.name(), Sql.texts(connection, EventTable.DEFAULT, outbox.id().sql(), column.name()).stream().findFirst().orElse("NULL"));
-}
-return defaults;
-}
+    /** The default expression of each column, in the order of the record in {@code again.data}. */
+    public Map<String, String> defaults(MappedTable outbox) throws SQLException {
+        Map<String, String> defaults = new LinkedHashMap<>();
+        for (Column column : EventTable.preserved(outbox)) {
+            defaults.put(
+                    column.name(),
+                    Sql.texts(connection, EventTable.DEFAULT, outbox.id().sql(), column.name()).stream()
+                            .findFirst()
+                            .orElse("NULL"));
+        }
+        return defaults;
+    }
 }

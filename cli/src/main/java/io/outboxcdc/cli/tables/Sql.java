@@ -1,11 +1,9 @@
 package io.outboxcdc.cli.tables;
 
-import io.outboxcdc.stack.PostgresAddress;
-import java.util.TreeMap;
-import java.util.Map;
 import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.stack.PostgresAddress;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -13,7 +11,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 /** JDBC calls with text parameters, and quoting for statements that take no parameters. */
 public final class Sql {
@@ -93,16 +93,22 @@ public final class Sql {
         }
     }
 
-/** The result of a query for names and counts. */
-public static Map<String, Long> counts(Connection connection, String sql) throws SQLException {
-Map<String, Long> counts = new TreeMap<>();
-new Queries(connection).list(sql, row -> Map.entry(row.getString(1), row.getLong(2))).forEach(count -> counts.put(count.getKey(), count.getValue()));
-return counts;
-}
+    /** The result of a query for names and counts. */
+    public static Map<String, Long> counts(Connection connection, String sql) throws SQLException {
+        Map<String, Long> counts = new TreeMap<>();
+        new Queries(connection)
+                .list(sql, row -> Map.entry(row.getString(1), row.getLong(2)))
+                .forEach(count -> counts.put(count.getKey(), count.getValue()));
+        return counts;
+    }
 
-/** Reports only the first line of the server's error, because further lines and a batch's own message can quote a row. */
-public static CommandFailure failure(PostgresAddress address, SQLException e, String privilegeAdvice) {
-SQLException cause = e.getNextException() == null ? e : e.getNextException();
-return new CommandFailure("Database " + address + ": " + String.valueOf(cause.getMessage()).lines().findFirst().orElse("") + ("42501".equals(cause.getSQLState()) ? ". " + privilegeAdvice : ""), e);
-}
+    /** Reports only the first line of the server's error, because further lines and a batch's own message can quote a row. */
+    public static CommandFailure failure(PostgresAddress address, SQLException e, String privilegeAdvice) {
+        SQLException cause = e.getNextException() == null ? e : e.getNextException();
+        return new CommandFailure(
+                "Database " + address + ": "
+                        + String.valueOf(cause.getMessage()).lines().findFirst().orElse("")
+                        + ("42501".equals(cause.getSQLState()) ? ". " + privilegeAdvice : ""),
+                e);
+    }
 }

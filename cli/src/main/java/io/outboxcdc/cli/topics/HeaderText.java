@@ -1,16 +1,10 @@
 package io.outboxcdc.cli.topics;
 
 import io.outboxcdc.admin.kafka.RecordText;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 
 import java.util.Optional;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 /** Reads the headers that the router writes, whichever header converter they went through. */
 public final class HeaderText {
     public static final String ID = "id";
@@ -18,8 +12,6 @@ public final class HeaderText {
 
     /** Marks a replayed event. It comes from the row's headers column, where names starting with {@code outbox.} are reserved. */
     public static final String REPLAY = "outbox-replay";
-
-    
 
     private HeaderText() {}
 
@@ -31,5 +23,5 @@ public final class HeaderText {
     /** Removes the quotes or the schema envelope that Connect's {@code JsonConverter} puts around a header or a key. */
     public static String unwrap(String text) {
         return RecordText.unwrap(text);
-}
+    }
 }

@@ -1,11 +1,8 @@
 package io.outboxcdc.cli.verify;
 
-import io.outboxcdc.admin.deadletter.DeadLetterJournal;
 import io.outboxcdc.admin.deadletter.DeadLetter;
+import io.outboxcdc.admin.deadletter.DeadLetterJournal;
 import io.outboxcdc.cli.tables.MappedTable;
-import java.sql.Connection;
-import java.util.HashSet;
-import java.util.Set;
 import io.outboxcdc.cli.topics.EventId;
 import io.outboxcdc.cli.topics.HeaderText;
 import io.outboxcdc.client.ledger.Aggregate;
@@ -19,13 +16,16 @@ import io.outboxcdc.client.ledger.Tally;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 /** Feeds rows and records to the ledger, and passes its findings on with the events' own ids. */
 final class Comparison implements AutoCloseable {
@@ -37,8 +37,8 @@ final class Comparison implements AutoCloseable {
     private final VerifyOptions options;
     private final FindingSink sink;
     private final Set<UUID> discardedLetters = new HashSet<>();
-private long discarded;
-private long withoutId;
+    private long discarded;
+    private long withoutId;
     private long replays;
 
     Comparison(VerifyOptions options, FindingSink sink) {
@@ -79,13 +79,13 @@ private long withoutId;
             }
             sink.found(record, deadLetter);
         }
-if (deadLetter && discardedLetters.contains(new DeadLetter(record).fingerprint())) {
-discarded++;
-sink.discarded();
-// Like a replay, it accounts for the row and is never a fault.
-ledger.replayed(new Sighting(ids.key(id.orElse("")), position, false, true));
-return;
-}
+        if (deadLetter && discardedLetters.contains(new DeadLetter(record).fingerprint())) {
+            discarded++;
+            sink.discarded();
+            // Like a replay, it accounts for the row and is never a fault.
+            ledger.replayed(new Sighting(ids.key(id.orElse("")), position, false, true));
+            return;
+        }
         if (id.isEmpty() || (uuids && EventId.parse(id.get()).isEmpty())) {
             withoutId++;
             if (deadLetter && id.isEmpty()) {
@@ -115,13 +115,17 @@ return;
         return tally;
     }
 
-void readDiscarded(Connection connection, List<MappedTable> tables) throws SQLException {
-for (MappedTable table : tables) { discardedLetters.addAll(DeadLetterJournal.of(connection, table.id()).discarded()); }
-}
+    void readDiscarded(Connection connection, List<MappedTable> tables) throws SQLException {
+        for (MappedTable table : tables) {
+            discardedLetters.addAll(DeadLetterJournal.of(connection, table.id()).discarded());
+        }
+    }
 
-long discarded() { return discarded; }
+    long discarded() {
+        return discarded;
+    }
 
-long withoutId() {
+    long withoutId() {
         return withoutId;
     }
 

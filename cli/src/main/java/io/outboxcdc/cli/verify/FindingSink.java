@@ -29,6 +29,6 @@ public interface FindingSink {
     /** Takes each record of the event that {@link VerifyOptions#eventId} names. */
     default void found(ConsumerRecord<?, ?> record, boolean deadLetter) {}
 
-/** The record that was just read is a discarded dead letter. */
-default void discarded() {}
+    /** The record that was just read is a discarded dead letter. */
+    default void discarded() {}
 }

@@ -78,7 +78,7 @@ final class Notes {
                 "No selected row has aggregate type " + String.join(", ", rows.absentTypes()) + ".");
         add(comparison.withoutId() > 0, comparison.withoutId() + " records have no valid id header and were ignored.");
         add(comparison.discarded() > 0, comparison.discarded() + " dead letters were discarded and are not faults.");
-add(comparison.replays() > 0, comparison.replays() + " records are replays and do not count as duplicates.");
+        add(comparison.replays() > 0, comparison.replays() + " records are replays and do not count as duplicates.");
         options.readSince()
                 .ifPresent(since ->
                         notes.add("Because of --look-back, duplicates and order errors that involve records before "

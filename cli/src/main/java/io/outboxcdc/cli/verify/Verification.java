@@ -70,7 +70,7 @@ public final class Verification {
             Unread unread =
                     new Unread(TakenOffPartitions.read(database.connection(), rows.tables(), options), unreadable);
             comparison.readDiscarded(database.connection(), rows.tables());
-readRecords(topics, comparison, endsBefore, rows, slots);
+            readRecords(topics, comparison, endsBefore, rows, slots);
             VerifyResult result = evaluate(topics, comparison, rows, slots, retention, unread);
             return new Pass(
                     result,

@@ -1,11 +1,21 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.client.inbox.Inbox;
 import io.outboxcdc.client.inbox.InboxReceiver;
+import io.outboxcdc.client.inbox.RetryPolicy;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.monitor.alert.AlertRule;
+import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.TableName;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -18,96 +28,111 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.postgresql.ds.PGSimpleDataSource;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.outboxcdc.cli.Outboxctl;
-import io.outboxcdc.client.inbox.RetryPolicy;
-import io.outboxcdc.monitor.config.ConfigurationReader;
-import io.outboxcdc.sql.TableName;
-
 /** The inbox commands and the monitor, on messages that a consumer has parked. */
 class InboxCommandsIT extends EachPostgresVersion {
 
-private final List<String> handled = new ArrayList<>();
-private final PGSimpleDataSource source = new PGSimpleDataSource();
-private boolean broken = true;
+    private final List<String> handled = new ArrayList<>();
+    private final PGSimpleDataSource source = new PGSimpleDataSource();
+    private boolean broken = true;
 
-@BeforeEach void install() throws SQLException {
-database.apply();
-source.setUrl(database.url("postgres"));
-}
+    @BeforeEach
+    void install() throws SQLException {
+        database.apply();
+        source.setUrl(database.url("postgres"));
+    }
 
-@Test void retryAndDiscardReleaseTheLaterMessagesOfOneConsumer() throws Exception {
-InboxReceiver billing = receive(Inbox.of("billing"), "a'1", "a2", "b1", "b2");
-receive(Inbox.of("mail"), "b1");
-broken = false;
+    @Test
+    void retryAndDiscardReleaseTheLaterMessagesOfOneConsumer() throws Exception {
+        InboxReceiver billing = receive(Inbox.of("billing"), "a'1", "a2", "b1", "b2");
+        receive(Inbox.of("mail"), "b1");
+        broken = false;
 
-assertThat(inbox(3, "list --output=json a'1")).contains("\"blocks\":1", "IllegalStateException").doesNotContain("secret");
-assertThat(inbox(3, "list --errors")).contains("secret");
-inbox(2, "discard --yes");
-inbox(2, "discard --all");
-inbox(0, "discard --all --dry-run");
-inbox(0, "discard --yes a2");
-inbox(0, "discard --yes --consumer=billing b1");
-inbox(0, "retry --yes --consumer=billing --all");
-await().until(() -> !billing.retryDue() && handled.size() >= 3);
-receive(Inbox.of("billing"), "b1");
+        assertThat(inbox(3, "list --output=json a'1"))
+                .contains("\"blocks\":1", "IllegalStateException")
+                .doesNotContain("secret");
+        assertThat(inbox(3, "list --errors")).contains("secret");
+        inbox(2, "discard --yes");
+        inbox(2, "discard --all");
+        inbox(0, "discard --all --dry-run");
+        inbox(0, "discard --yes a2");
+        inbox(0, "discard --yes --consumer=billing b1");
+        inbox(0, "retry --yes --consumer=billing --all");
+        await().until(() -> !billing.retryDue() && handled.size() >= 3);
+        receive(Inbox.of("billing"), "b1");
 
-assertThat(handled).containsExactlyInAnyOrder("a'1", "a2", "b2").containsSubsequence("a'1", "a2");
-inbox(0, "list --consumer=billing");
-inbox(3, "list --consumer=mail");
-}
+        assertThat(handled).containsExactlyInAnyOrder("a'1", "a2", "b2").containsSubsequence("a'1", "a2");
+        inbox(0, "list --consumer=billing");
+        inbox(3, "list --consumer=mail");
+    }
 
-@Test void theMonitorAlertsOnAnyInboxUntilItsMessagesAreReleased(@TempDir Path folder) throws Exception {
-TableName table = TableName.parse("\"Mail In\"");
-try (Connection connection = source.getConnection()) {
-SqlScripts.bundled().named(PipelineNames.STANDARD.withInbox(table)).applyTo(connection);
-}
-receive(Inbox.of("mail", table), "a1");
-Path file = Files.write(folder.resolve("monitor.properties"), List.of("sample.interval=200ms", "http.port=0", "state.file=" + folder.resolve("state.json"), "alert.resolve.after=1s", "databases=test", "database.test.slots=none",
-"database.test.jdbc.url=" + database.url("outbox_monitor").replaceFirst("\\?.*", "")));
+    @Test
+    void theMonitorAlertsOnAnyInboxUntilItsMessagesAreReleased(@TempDir Path folder) throws Exception {
+        TableName table = TableName.parse("\"Mail In\"");
+        try (Connection connection = source.getConnection()) {
+            SqlScripts.bundled().named(PipelineNames.STANDARD.withInbox(table)).applyTo(connection);
+        }
+        receive(Inbox.of("mail", table), "a1");
+        Path file = Files.write(
+                folder.resolve("monitor.properties"),
+                List.of(
+                        "sample.interval=200ms",
+                        "http.port=0",
+                        "state.file=" + folder.resolve("state.json"),
+                        "alert.resolve.after=1s",
+                        "databases=test",
+                        "database.test.slots=none",
+                        "database.test.jdbc.url="
+                                + database.url("outbox_monitor").replaceFirst("\\?.*", "")));
 
-try (SlotMonitor monitor = SlotMonitor.start(ConfigurationReader.read(file, Map.of(), AlertRule.names()))) {
-await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> page(monitor, "api/detail").contains("OutboxInboxParked"));
-assertThat(page(monitor, "metrics")).contains("outbox_slot_inbox_parked_messages{database=\"test\"} 1");
-assertThat(inbox(2, "list")).contains(table.sql());
+        try (SlotMonitor monitor = SlotMonitor.start(ConfigurationReader.read(file, Map.of(), AlertRule.names()))) {
+            await().atMost(Duration.ofSeconds(30))
+                    .ignoreExceptions()
+                    .until(() -> page(monitor, "api/detail").contains("OutboxInboxParked"));
+            assertThat(page(monitor, "metrics")).contains("outbox_slot_inbox_parked_messages{database=\"test\"} 1");
+            assertThat(inbox(2, "list")).contains(table.sql());
 
-inbox(0, "retry --all --yes --table=public.\"Mail In\"");
+            inbox(0, "retry --all --yes --table=public.\"Mail In\"");
 
-await().atMost(Duration.ofSeconds(30)).until(() -> !page(monitor, "api/detail").contains("OutboxInboxParked"));
-}
-}
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> !page(monitor, "api/detail").contains("OutboxInboxParked"));
+        }
+    }
 
-/** The first character of an id is the message's key. */
-private InboxReceiver receive(Inbox inbox, String... ids) throws SQLException {
-InboxReceiver receiver = InboxReceiver.of(source, inbox, RetryPolicy.forever().parkAfter(1), (connection, message) -> {
-if (broken) { throw new IllegalStateException("secret"); }
-handled.add(message.id());
-});
-for (String id : ids) {
-ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>("orders", 0, 0, id.substring(0, 1).getBytes(UTF_8), new byte[0]);
-record.headers().add("id", id.getBytes(UTF_8));
-receiver.receive(record);
-}
-return receiver;
-}
+    /** The first character of an id is the message's key. */
+    private InboxReceiver receive(Inbox inbox, String... ids) throws SQLException {
+        InboxReceiver receiver =
+                InboxReceiver.of(source, inbox, RetryPolicy.forever().parkAfter(1), (connection, message) -> {
+                    if (broken) {
+                        throw new IllegalStateException("secret");
+                    }
+                    handled.add(message.id());
+                });
+        for (String id : ids) {
+            ConsumerRecord<byte[], byte[]> record =
+                    new ConsumerRecord<>("orders", 0, 0, id.substring(0, 1).getBytes(UTF_8), new byte[0]);
+            record.headers().add("id", id.getBytes(UTF_8));
+            receiver.receive(record);
+        }
+        return receiver;
+    }
 
-private static String page(SlotMonitor monitor, String path) throws IOException {
-try (InputStream page = monitor.url().resolve(path).toURL().openStream()) { return new String(page.readAllBytes(), UTF_8); }
-}
+    private static String page(SlotMonitor monitor, String path) throws IOException {
+        try (InputStream page = monitor.url().resolve(path).toURL().openStream()) {
+            return new String(page.readAllBytes(), UTF_8);
+        }
+    }
 
-private String inbox(int exitCode, String line) {
-StringWriter text = new StringWriter();
-PrintWriter out = new PrintWriter(text);
-int actual = Outboxctl.run(Map.of("JDBC_URL", database.url("postgres")), out, out, ("inbox " + line).split(" (?![A-Z])"));
-assertThat(actual).as(text.toString()).isEqualTo(exitCode);
-return text.toString();
-}
+    private String inbox(int exitCode, String line) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        int actual = Outboxctl.run(
+                Map.of("JDBC_URL", database.url("postgres")), out, out, ("inbox " + line).split(" (?![A-Z])"));
+        assertThat(actual).as(text.toString()).isEqualTo(exitCode);
+        return text.toString();
+    }
 }

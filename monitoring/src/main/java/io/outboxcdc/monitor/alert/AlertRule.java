@@ -148,9 +148,10 @@ public enum AlertRule {
     FAILOVER_NOT_READY(WARNING, is(Metric.FAILOVER_READY, 0), Hold.MINUTES_5, "The slot would not survive a failover"),
     DEAD_LETTERS(WARNING, above(Metric.DEAD_LETTERS_RECENTLY, 0), Hold.NONE, "Rows went to the dead-letter topic"),
     DEAD_LETTERS_MANY(PAGE, above(Metric.DEAD_LETTERS_RECENTLY, 100), Hold.NONE, "The dead-letter rate is high"),
-DEAD_LETTERS_UNRESOLVED(WARNING, above(Metric.DEAD_LETTERS_UNRESOLVED, 0), Hold.MINUTES_10, "Dead letters are unresolved"),
-INBOX_PARKED(WARNING, above(Metric.INBOX_PARKED_MESSAGES, 0), Hold.NONE, "A consumer has parked messages"),
-PARTITIONS_SHORT(
+    DEAD_LETTERS_UNRESOLVED(
+            WARNING, above(Metric.DEAD_LETTERS_UNRESOLVED, 0), Hold.MINUTES_10, "Dead letters are unresolved"),
+    INBOX_PARKED(WARNING, above(Metric.INBOX_PARKED_MESSAGES, 0), Hold.NONE, "A consumer has parked messages"),
+    PARTITIONS_SHORT(
             WARNING,
             below(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO, 0.7),
             Hold.MINUTES_5,

@@ -4,6 +4,7 @@ import io.outboxcdc.monitor.read.ConnectTarget;
 import io.outboxcdc.monitor.read.DatabaseTarget;
 import io.outboxcdc.monitor.read.UnresolvedCounts;
 import io.outboxcdc.monitor.sample.Snapshot;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,27 +14,36 @@ import java.util.Objects;
 /** The metrics of dead letters and inbox messages that wait for an operator. */
 public final class UnresolvedWatch implements AutoCloseable {
 
-private final Map<String, UnresolvedCounts> byDatabase = new HashMap<>();
+    private final Map<String, UnresolvedCounts> byDatabase = new HashMap<>();
 
-public UnresolvedWatch(List<DatabaseTarget> databases, List<ConnectTarget> clusters) {
-databases.forEach(database -> byDatabase.put(database.name(), new UnresolvedCounts(database, clusters)));
-}
+    public UnresolvedWatch(List<DatabaseTarget> databases, List<ConnectTarget> clusters) {
+        databases.forEach(database -> byDatabase.put(database.name(), new UnresolvedCounts(database, clusters)));
+    }
 
-/** Returns the latest counts, and starts to read the next ones. */
-public List<Measurement> measure(Snapshot snapshot) {
-List<Measurement> all = new ArrayList<>();
-for (Snapshot.DatabaseStatus database : snapshot.databases()) {
-String name = database.name();
-UnresolvedCounts counts = Objects.requireNonNull(byDatabase.get(name));
-database.reading().value().ifPresent(facts -> counts.refresh(facts.publications()));
-counts.parked().ifPresent(parked -> all.add(new Measurement(Metric.INBOX_PARKED_MESSAGES, List.of(name), (double) parked)));
-counts.letters().forEach((slot, reasons) -> {
-all.add(new Measurement(Metric.DEAD_LETTERS_UNRESOLVED, List.of(name, slot), reasons.values().stream().mapToDouble(Long::doubleValue).sum()));
-reasons.forEach((reason, count) -> all.add(new Measurement(Metric.DEAD_LETTERS_UNRESOLVED_BY_REASON, List.of(name, slot, reason), count.doubleValue())));
-});
-}
-return all;
-}
+    /** Returns the latest counts, and starts to read the next ones. */
+    public List<Measurement> measure(Snapshot snapshot) {
+        List<Measurement> all = new ArrayList<>();
+        for (Snapshot.DatabaseStatus database : snapshot.databases()) {
+            String name = database.name();
+            UnresolvedCounts counts = Objects.requireNonNull(byDatabase.get(name));
+            database.reading().value().ifPresent(facts -> counts.refresh(facts.publications()));
+            counts.parked()
+                    .ifPresent(parked ->
+                            all.add(new Measurement(Metric.INBOX_PARKED_MESSAGES, List.of(name), (double) parked)));
+            counts.letters().forEach((slot, reasons) -> {
+                all.add(new Measurement(
+                        Metric.DEAD_LETTERS_UNRESOLVED,
+                        List.of(name, slot),
+                        reasons.values().stream().mapToDouble(Long::doubleValue).sum()));
+                reasons.forEach((reason, count) -> all.add(new Measurement(
+                        Metric.DEAD_LETTERS_UNRESOLVED_BY_REASON, List.of(name, slot, reason), count.doubleValue())));
+            });
+        }
+        return all;
+    }
 
-@Override public void close() { byDatabase.values().forEach(UnresolvedCounts::close); }
+    @Override
+    public void close() {
+        byDatabase.values().forEach(UnresolvedCounts::close);
+    }
 }
