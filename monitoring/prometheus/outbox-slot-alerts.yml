@@ -311,6 +311,23 @@ groups:
         annotations:
           summary: The dead-letter rate is high (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdeadlettersmany
+      - alert: OutboxDeadLettersUnresolved
+        expr: '(outbox_slot_dead_letters_unresolved > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDeadLettersUnresolved", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        for: 600s
+        keep_firing_for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: Dead letters are unresolved (database {{ $labels.database }}, slot {{ $labels.slot }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdeadlettersunresolved
+      - alert: OutboxInboxParked
+        expr: '(outbox_slot_inbox_parked_messages > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxInboxParked", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
+        keep_firing_for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: A consumer has parked messages (database {{ $labels.database }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxinboxparked
       - alert: OutboxPartitionsShort
         expr: '(outbox_slot_outbox_partitions_ahead_ratio < 0.7) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxPartitionsShort", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         for: 300s
