@@ -33,7 +33,7 @@ record RedrivePlan(LetterSource source, Corrections corrections, boolean rebuild
     private static final String CREATE = """
             CREATE TEMPORARY TABLE plan AS
             SELECT row_number() OVER (ORDER BY origin, record_partition) AS number, target, event, event_id, origin, millis, repeated,
-                aggregate_type, aggregate_id, aggregate_id AS original_key, record_key, body::jsonb AS body,
+                aggregate_type, aggregate_id, aggregate_type AS original_type, aggregate_id AS original_key, record_key, body::jsonb AS body,
                 NULL::oid AS from_relid, NULL::tid AS place, NULL::text AS entry, NULL::text AS outcome
             FROM (SELECT DISTINCT ON (target, event) * FROM letter WHERE selected ORDER BY target, event, body IS NULL, record_offset DESC) AS newest
             JOIN history USING (target, event);
@@ -46,12 +46,16 @@ record RedrivePlan(LetterSource source, Corrections corrections, boolean rebuild
             FROM (SELECT *, again::text AS entry, count(*) OVER (PARTITION BY target, id) AS matches FROM again) AS found
             WHERE found.target = plan.target AND plan.event_id = CASE WHEN found.id ~ '[^[:space:]]' THEN found.id ELSE '' END""";
 
-    /** Redriving these would put the earlier letter out of order. */
+    /** Redriving these would put the earlier letter out of order. An unselected letter may need the same correction as its siblings. */
     private static final String HOLD_BACK = """
             UPDATE plan SET outcome = 'HELD_BACK'
             FROM (SELECT aggregate_type, aggregate_id, min(origin) AS origin FROM (
                 SELECT aggregate_type, aggregate_id, origin FROM plan WHERE outcome <> 'DELIVERED'
                 UNION ALL SELECT aggregate_type, aggregate_id, origin FROM letter JOIN history USING (target, event) WHERE NOT selected
+                UNION ALL SELECT corrected.aggregate_type, corrected.aggregate_id, origin FROM letter JOIN history USING (target, event)
+                    JOIN (SELECT DISTINCT original_type, original_key, aggregate_type, aggregate_id FROM plan) AS corrected
+                    ON (original_type, original_key) = (letter.aggregate_type, letter.aggregate_id)
+                    WHERE NOT selected AND original_key ~ '[^[:space:]]'
                 ) AS staying GROUP BY 1, 2) AS first
             WHERE outcome IS NULL AND (plan.aggregate_type, plan.aggregate_id) = (first.aggregate_type, first.aggregate_id) AND plan.origin > first.origin""";
 

@@ -77,7 +77,7 @@ public record RetryPolicy(
             return "it goes to the dead-letter topic, and its key goes on without it";
         }
         return parks(attempts)
-                ? "it is parked, and its key waits until a person decides by WaitingMessages"
+                ? "it is parked, and its key waits for outboxctl inbox retry or discard"
                 : "its key waits, others go on";
     }
 
