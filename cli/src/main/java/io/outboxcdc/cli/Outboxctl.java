@@ -9,6 +9,7 @@ import io.outboxcdc.cli.consume.ConsumeCommand;
 import io.outboxcdc.cli.deadletters.DeadLettersCommand;
 import io.outboxcdc.cli.demo.DemoCommand;
 import io.outboxcdc.cli.deploy.DeployCommand;
+import io.outboxcdc.cli.doctor.DoctorCommand;
 import io.outboxcdc.cli.find.FindCommand;
 import io.outboxcdc.cli.inbox.InboxCommand;
 import io.outboxcdc.cli.init.InitCommand;
@@ -56,6 +57,7 @@ import java.util.regex.Pattern;
             UpCommand.class,
             InitCommand.class,
             DeployCommand.class,
+            DoctorCommand.class,
             TailCommand.class,
             FindCommand.class,
             ReplayCommand.class,

@@ -106,13 +106,8 @@ public final class Deployment {
         Set<String> ignored = new HashSet<>(wanted.accepted());
         ignored.addAll(deployed);
         Map<String, String> meant = WorkerReview.asMeant(wanted.settings(), check, ignored);
-        Facts facts = new Facts(
-                name,
-                all.values().stream().map(ConnectorFacts::forChecks).toList(),
-                wanted.database().flatMap(address -> new DatabaseReview(address, meant).catalog(problems)),
-                wanted.kafka().isPresent()
-                        ? KafkaReview.read(wanted.kafka().get(), Pipeline.of(meant), problems)
-                        : Optional.empty());
+        Facts facts = wanted.facts(
+                meant, all.values().stream().map(ConnectorFacts::forChecks).toList(), problems);
         problems.addAll(Checks.run(Pipeline.of(meant), facts));
         if (facts.database().isPresent()) {
             // The offset may be another pipeline's, and then advice to delete it would do harm.

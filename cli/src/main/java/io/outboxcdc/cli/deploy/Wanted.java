@@ -1,7 +1,9 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectorFile;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.util.List;
@@ -25,12 +27,22 @@ public record Wanted(
         Optional<Properties> kafka,
         Set<String> accepted) {
 
+    /** Reads the database and Kafka for a configuration. A source that cannot be read adds a finding. */
+    public Facts facts(Map<String, String> config, List<Facts.Connector> connectors, List<Finding> findings)
+            throws InterruptedException {
+        return new Facts(
+                name,
+                connectors,
+                database.flatMap(address -> new DatabaseReview(address, config).catalog(findings)),
+                kafka.isPresent() ? KafkaReview.read(kafka.get(), Pipeline.of(config), findings) : Optional.empty());
+    }
+
     String json() {
         return ConnectorFile.json(settings);
     }
 
     /** The problems, of which those that are accepted refuse nothing. */
-    List<Finding> judge(List<Finding> problems) {
+    public List<Finding> judge(List<Finding> problems) {
         return problems.stream()
                 .map(problem -> accepted.contains(problem.code()) ? problem.accepted() : problem)
                 .toList();

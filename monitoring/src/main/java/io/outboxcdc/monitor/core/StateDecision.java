@@ -180,7 +180,8 @@ public final class StateDecision {
 
     /** A slot that was moved or dropped says nothing of what was delivered before. */
     private static String sendAgain(Observation sample) {
-        return "outboxctl slot recreate --send-again-since TIME, where TIME is that of the last event known to be in"
+        return "outboxctl slot recover does all of that in one step."
+                + " Without Connect's REST API, use outboxctl slot recreate --send-again-since TIME, where TIME is that of the last event known to be in"
                 + " Kafka minus your longest transaction"
                 + sample.memory()
                         .lastActive()

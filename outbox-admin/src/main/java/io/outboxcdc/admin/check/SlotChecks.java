@@ -57,7 +57,10 @@ final class SlotChecks {
             out.error("SLOT_DATABASE", out.object() + " belongs to database " + slot.database(), RENAME);
         }
         if (slot.lost()) {
-            out.error("SLOT_LOST", out.object() + " is invalidated and can never be read again", "See " + RECOVER);
+            out.error(
+                    "SLOT_LOST",
+                    out.object() + " is invalidated and can never be read again",
+                    "Run outboxctl slot recover; see " + RECOVER);
         }
         if (slot.activePid().isPresent()
                 && !facts.isDeployedWith(deployed -> deployed.slot().equals(pipeline.slot()))) {

@@ -1,0 +1,132 @@
+package io.outboxcdc.cli.doctor;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.connect.ConnectorFile;
+import io.outboxcdc.cli.arguments.ConnectArgument;
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.cli.deploy.Wanted;
+import io.outboxcdc.service.TextFile;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/** Reports what is wrong with a pipeline. */
+@Command(
+        name = "doctor",
+        description = {
+            "Checks the connector, database and Kafka topics of a pipeline, and prints each finding with its fix.",
+            "Changes nothing unless --probe is given."
+        },
+        footer = {"Example:", "  outboxctl doctor --connector billing --probe"},
+        exitCodeListHeading = "Exit codes:%n",
+        exitCodeList = {
+            "0:no errors (there may be warnings)",
+            "1:the command failed",
+            "2:invalid arguments",
+            "3:errors found",
+            "4:no errors, but the database or Kafka was not given, or the probe was not sent"
+        })
+public final class DoctorCommand implements Callable<Integer> {
+
+    @Mixin
+    private ConnectArgument connect = new ConnectArgument();
+
+    @Option(names = "--connector", paramLabel = "NAME", description = "The connector to check (default: outbox).")
+    private String connector = "outbox";
+
+    @Option(
+            names = "--connector-config",
+            paramLabel = "FILE",
+            description = "Read the configuration from a JSON file, and do not contact Kafka Connect.")
+    private @Nullable Path file;
+
+    @Mixin
+    private DatabaseArgument database = new DatabaseArgument();
+
+    @Mixin
+    private KafkaArguments kafka = new KafkaArguments();
+
+    @Option(
+            names = "--probe",
+            arity = "0..1",
+            fallbackValue = "probe",
+            paramLabel = "TYPE",
+            description =
+                    "If no error is found, insert one event of this aggregate type (default: probe) and wait for it in"
+                            + " Kafka. Consumers of its topic receive it.")
+    private @Nullable String probe;
+
+    @Option(names = "--accept", paramLabel = "CODE", description = "Do not count this finding. Repeatable.")
+    private Set<String> accepted = Set.of();
+
+    @Mixin
+    private CommandOutput output = new CommandOutput();
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Wanted target = new Wanted(
+                connector,
+                file == null ? Map.of() : settings(file),
+                database.isGiven() || probe != null ? Optional.of(database.address()) : Optional.empty(),
+                kafka.areGiven() || probe != null ? Optional.of(kafka.client()) : Optional.empty(),
+                accepted);
+        Diagnosis diagnosis = file == null
+                ? Diagnosis.ofDeployed(connect, target, probe == null, output::say)
+                : Diagnosis.ofFile(target);
+        List<Finding> findings = new ArrayList<>(target.judge(diagnosis.findings()));
+        if (probe != null && findings.stream().noneMatch(Finding::blocksDeployment)) {
+            new Probe(diagnosis.pipeline(), database.address(), kafka.client(), output)
+                    .send(probe)
+                    .ifPresent(findings::add);
+        }
+        findings.sort(Comparator.comparing(Finding::severity));
+        findings.forEach(finding -> output.say(finding.severity() + " " + finding));
+        output.put("connector", connector);
+        output.put("findings", findings);
+        return verdict(findings, target.database().isPresent() && target.kafka().isPresent());
+    }
+
+    private int verdict(List<Finding> findings, boolean complete) {
+        long errors = findings.stream().filter(Finding::blocksDeployment).count();
+        long warnings = findings.stream()
+                .filter(finding -> finding.severity() == Finding.Level.WARNING)
+                .count();
+        if (!complete) {
+            output.say("Some checks were skipped. Give both --jdbc-url and --bootstrap-servers.");
+        }
+        output.say("Errors: " + errors + ". Warnings: " + warnings + ".");
+        if (errors > 0) {
+            return output.finish("errors", 3);
+        }
+        return complete && findings.stream().noneMatch(finding -> finding.code().equals(Probe.NOT_SENT))
+                ? output.finish("ok", 0)
+                : output.finish("undecided", 4);
+    }
+
+    private Map<String, String> settings(Path path) {
+        try {
+            return ConnectorFile.parse(TextFile.read(path)).settings();
+        } catch (IOException | IllegalArgumentException e) {
+            throw UsageError.of(command, "--connector-config: cannot read " + path + ": " + e.getMessage());
+        }
+    }
+}

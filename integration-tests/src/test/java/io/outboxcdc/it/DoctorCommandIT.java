@@ -1,0 +1,154 @@
+package io.outboxcdc.it;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.stack.PostgresAddress;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+@Tag("full")
+class DoctorCommandIT {
+
+    private static final Duration SOON = Duration.ofMinutes(3);
+    private static final String TOPIC = "outbox.dead-letter";
+
+    private static SharedPipeline pipeline;
+    private static Admin admin;
+
+    private final Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
+
+    @TempDir
+    private Path folder;
+
+    @BeforeAll
+    static void start() throws Exception {
+        pipeline = SharedPipeline.start();
+        admin = Admin.create(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()));
+        admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (admin != null) {
+            admin.close();
+        }
+        if (pipeline != null) {
+            pipeline.close();
+        }
+    }
+
+    @Test
+    void theLocalStackIsHealthyAndDeliversProbes() throws Exception {
+        assertThat(doctor().path("status").asText()).isEqualTo("ok");
+        assertThat(doctor("--probe").at("/probe/topic").asText())
+                .as("new topic")
+                .isEqualTo("outbox.event.probe");
+        assertThat(doctor("--probe").at("/probe/topic").asText())
+                .as("existing topic")
+                .isEqualTo("outbox.event.probe");
+        assertThat(doctor("--connector=other").at("/findings/0/code").asText()).isEqualTo("CONNECTOR_MISSING");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvFileSource(resources = "/doctor-breakages.csv", delimiter = '|')
+    void namesTheCauseAndItsFixWorks(String code, String kind, String breakage) throws Exception {
+        apply(kind, breakage);
+
+        String fix = await().atMost(SOON)
+                .until(() -> fix(code, kind), Optional::isPresent)
+                .orElseThrow();
+
+        Matcher action = Pattern.compile(
+                        "(ALTER|REVOKE) .*?;(?! ALTER)|/connectors/\\S+|(?<=Set )\\S+=\\w+|(?<=^Set it to |^Use )\\S+(?=\\.$)")
+                .matcher(fix);
+        assertThat(action.find()).as(fix).isTrue();
+        apply(
+                kind,
+                kind.equals("setting") && !action.group().contains("=") ? code + "=" + action.group() : action.group());
+        await().atMost(SOON).untilAsserted(() -> {
+            JsonNode result = examine(kind);
+            assertThat(result.findValuesAsText("code")).doesNotContain(code);
+            assertThat(result.path("status").asText()).as(result.toString()).isEqualTo("ok");
+        });
+    }
+
+    private void apply(String kind, String change) throws Exception {
+        String[] pair = change.split("=", 2);
+        switch (kind) {
+            case "sql" -> new OutboxTable(pipeline.stack().postgres()).execute(change);
+            case "setting" -> settings.put(pair[0], pair[1]);
+            case "topic" -> {
+                AlterConfigOp set = new AlterConfigOp(new ConfigEntry(pair[0], pair[1]), AlterConfigOp.OpType.SET);
+                admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, TOPIC), List.of(set)))
+                        .all()
+                        .get();
+            }
+            default ->
+                new ConnectClient(pipeline.stack().connectUrl(), Optional.empty(), Optional.empty(), SOON)
+                        .send("PUT", change);
+        }
+    }
+
+    private Optional<String> fix(String code, String kind) throws Exception {
+        return examine(kind).findParents("code").stream()
+                .filter(finding -> finding.path("code").asText().equals(code))
+                .map(finding -> finding.path("fix").asText())
+                .findFirst();
+    }
+
+    /** Settings are broken in a file only: deploying them would drop the slot that the other cases need. */
+    private JsonNode examine(String kind) throws Exception {
+        settings.put("database.user", "outbox_cdc");
+        Path file = Files.writeString(folder.resolve("connector.json"), ConnectorVariant.json(settings));
+        return kind.equals("connect") ? doctor("--probe=resumed") : doctor("--connector-config=" + file);
+    }
+
+    private static JsonNode doctor(String... more) throws Exception {
+        PostgresAddress postgres = pipeline.stack().postgres();
+        Map<String, String> environment = Map.of(
+                "JDBC_URL",
+                "jdbc:postgresql://%s:%d/%s?user=%s"
+                        .formatted(postgres.host(), postgres.port(), postgres.database(), postgres.user()),
+                "PGPASSWORD",
+                postgres.password(),
+                "CONNECT_URL",
+                pipeline.stack().connectUrl().toString(),
+                "KAFKA_BOOTSTRAP_SERVERS",
+                pipeline.stack().bootstrapServers());
+        Outboxctl run = Outboxctl.startWith(
+                environment,
+                Stream.concat(Stream.of("doctor", "--output=json"), Stream.of(more))
+                        .toArray(String[]::new));
+        int exit = run.awaitExit(SOON);
+        JsonNode result = new ObjectMapper().readTree(run.output());
+        assertThat(exit)
+                .as(run.everything())
+                .isEqualTo(result.path("status").asText().equals("ok") ? 0 : 3);
+        return result;
+    }
+}
