@@ -65,7 +65,7 @@ class DeadLettersIT extends OperatedPipeline {
         UUID first = insert(BAD, "a");
         UUID second = insert(BAD, "a");
         awaitUnresolved(3);
-        String redrive = REDRIVE + "--reason=topic-illegal --set aggregate_type=order";
+        String redrive = REDRIVE + asOwner() + "--reason=topic-illegal --set aggregate_type=order";
 
         assertThat(json(3, "deadletters list --limit=2").findValuesAsText("id"))
                 .containsExactly(unwanted.toString(), first.toString());
@@ -122,7 +122,7 @@ class DeadLettersIT extends OperatedPipeline {
         topics.await("outbox.event.manual", id, SOON);
         awaitUnresolved(1);
 
-        assertThat(json(0, REDRIVE + "--all").path("already_delivered").asInt()).isEqualTo(1);
+        assertThat(json(0, REDRIVE + asOwner() + "--all").path("already_delivered").asInt()).isEqualTo(1);
 
         assertThat(unresolved()).isEmpty();
         run(0, "verify --aggregate-type=manual");
@@ -277,4 +277,6 @@ class DeadLettersIT extends OperatedPipeline {
             return new String(page.readAllBytes(), UTF_8);
         }
     }
+
+private static String asOwner() { return "--jdbc-url=" + pipeline.stack().postgres().jdbcUrl() + "&options=-c%20role%3Doutbox_owner "; }
 }
