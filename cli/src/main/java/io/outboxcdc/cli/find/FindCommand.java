@@ -36,7 +36,7 @@ import java.util.concurrent.Callable;
             "0:delivered",
             "1:could not check",
             "2:invalid arguments",
-            "3:lost or dead-lettered",
+            "3:lost, dead-lettered or discarded",
             "4:pending or unknown"
         })
 public final class FindCommand implements Callable<Integer> {
