@@ -122,7 +122,10 @@ class DeadLettersIT extends OperatedPipeline {
         topics.await("outbox.event.manual", id, SOON);
         awaitUnresolved(1);
 
-        assertThat(json(0, REDRIVE + asOwner() + "--all").path("already_delivered").asInt()).isEqualTo(1);
+        assertThat(json(0, REDRIVE + asOwner() + "--all")
+                        .path("already_delivered")
+                        .asInt())
+                .isEqualTo(1);
 
         assertThat(unresolved()).isEmpty();
         run(0, "verify --aggregate-type=manual");
@@ -278,5 +281,7 @@ class DeadLettersIT extends OperatedPipeline {
         }
     }
 
-private static String asOwner() { return "--jdbc-url=" + pipeline.stack().postgres().jdbcUrl() + "&options=-c%20role%3Doutbox_owner "; }
+    private static String asOwner() {
+        return "--jdbc-url=" + pipeline.stack().postgres().jdbcUrl() + "&options=-c%20role%3Doutbox_owner ";
+    }
 }

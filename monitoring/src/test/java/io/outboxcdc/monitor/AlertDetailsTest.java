@@ -46,7 +46,7 @@ class AlertDetailsTest {
     @Test
     void besideDeadLettersNothingFlowsWithoutAReader() {
         assertThat(said(healthy().inactive(), AlertRule.DEAD_LETTERS, SLOT, false))
-                .startsWith("1 row in the last ten minutes. outboxctl tail")
+                .startsWith("1 row in the last ten minutes. outboxctl deadletters list")
                 .contains("INACTIVE")
                 .doesNotContain("flow");
     }
