@@ -16,6 +16,7 @@ import io.outboxcdc.cli.init.InitCommand;
 import io.outboxcdc.cli.maintain.MaintainCommand;
 import io.outboxcdc.cli.replay.ReplayCommand;
 import io.outboxcdc.cli.slot.SlotCommand;
+import io.outboxcdc.cli.status.StatusCommand;
 import io.outboxcdc.cli.tail.TailCommand;
 import io.outboxcdc.cli.up.UpCommand;
 import io.outboxcdc.cli.verify.VerifyCommand;
@@ -58,6 +59,7 @@ import java.util.regex.Pattern;
             InitCommand.class,
             DeployCommand.class,
             DoctorCommand.class,
+            StatusCommand.class,
             TailCommand.class,
             FindCommand.class,
             ReplayCommand.class,

@@ -85,7 +85,7 @@ class SlotMonitorPageIT {
             assertThat(page.locator("article .state")).hasText("OK");
             assertThat(page.locator("article .cause")).containsText("the connector is up to date");
             assertThat(page.locator("article dl")).containsText("WAL retained");
-            assertThat(page.locator("article canvas")).isVisible();
+            assertThat(page.locator("article .wal canvas")).isVisible();
             assertThat(page.locator("#connectors")).containsText("main/outbox");
             assertThat(page.locator("#freshness")).containsText("Sampling");
             page.screenshot(new Page.ScreenshotOptions()
@@ -195,7 +195,7 @@ class SlotMonitorPageIT {
             page.onConsoleMessage(message -> complaints.add(message.text()));
             page.onPageError(complaints::add);
             page.navigate(watched.monitor().url().toString());
-            assertThat(page.locator("article canvas")).isVisible();
+            assertThat(page.locator("article .wal canvas")).isVisible();
 
             assertThat(requests)
                     .filteredOn(url -> !url.startsWith("data:"))
@@ -211,7 +211,7 @@ class SlotMonitorPageIT {
                     .setViewportSize(PHONE_WIDTH, 740)
                     .setColorScheme(scheme))) {
                 Page page = open(context);
-                assertThat(page.locator("article canvas")).isVisible();
+                assertThat(page.locator("article .wal canvas")).isVisible();
 
                 assertThat((int) page.evaluate("document.documentElement.scrollWidth"))
                         .isLessThanOrEqualTo(PHONE_WIDTH);
@@ -228,7 +228,7 @@ class SlotMonitorPageIT {
     void everythingCanBeReachedByTheKeyboard() {
         try (BrowserContext context = browser.newContext()) {
             Page page = open(context);
-            assertThat(page.locator("article canvas")).isVisible();
+            assertThat(page.locator("article .wal canvas")).isVisible();
             List<String> reached = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 page.keyboard().press("Tab");
@@ -253,7 +253,7 @@ class SlotMonitorPageIT {
             page.waitForResponse("**/api/detail/24h", page::reload);
 
             assertThat(range).hasValue("/24h");
-            assertThat(page.locator("article canvas")).isVisible();
+            assertThat(page.locator("article .wal canvas")).isVisible();
         }
     }
 

@@ -20,6 +20,7 @@ import io.outboxcdc.monitor.sample.Sources;
 import io.outboxcdc.monitor.serve.Histories;
 import io.outboxcdc.monitor.serve.Manual;
 import io.outboxcdc.monitor.serve.Pages;
+import io.outboxcdc.monitor.serve.Trends;
 import io.outboxcdc.monitor.serve.View;
 import io.outboxcdc.monitor.upkeep.UpkeepSchedule;
 import io.outboxcdc.service.ReadOnlyServer;
@@ -63,6 +64,7 @@ public final class SlotMonitor implements AutoCloseable {
     private final Actions actions;
     private final StateFile stateFile;
     private final KafkaWatch watch = new KafkaWatch();
+    private final Trends trends = new Trends();
     private final AlertDetails details;
     private final UpkeepSchedule upkeep;
     private final UnresolvedWatch unresolved;
@@ -208,7 +210,11 @@ public final class SlotMonitor implements AutoCloseable {
                 snapshot, new Measurements.Extras(samples, actions.counts(now), watch, upkeep.counts())));
         measurements.addAll(unresolved.measure(snapshot));
         List<Alert> alerts = engine.evaluate(now, measurements, details.of(snapshot, measurements, upkeep.counts()));
-        view = view.after(snapshot, measurements, alerts, Histories.of(sampler.histories()));
+        view = view.after(
+                snapshot,
+                measurements,
+                alerts,
+                Histories.of(sampler.histories()).with(trends.after(snapshot)));
         couriers.forEach(courier -> courier.take(alerts));
         if (Duration.between(savedAt, now).abs().compareTo(SAVE_EVERY) >= 0) {
             save(now);

@@ -65,9 +65,7 @@ public final class ConnectArgument {
 
     /** Reads all connectors, and the offset of this one. */
     public ConnectReader reader(String connector) {
-        return new ConnectReader(
-                new ConnectTarget("given", url(), user(), password(), Set.of(connector), Map.of(), List.of()),
-                PATIENCE);
+        return new ConnectReader(target(connector, Map.of()), PATIENCE);
     }
 
     public ConnectClient client() {
@@ -78,6 +76,11 @@ public final class ConnectArgument {
     public ConnectRest rest() {
         return user().map(name -> new ConnectRest(url(), name, password().orElse("")))
                 .orElseGet(() -> new ConnectRest(url()));
+    }
+
+    /** This cluster as the monitor samples it. */
+    public ConnectTarget target(String connector, Map<String, String> kafka) {
+        return new ConnectTarget("main", url(), user(), password(), Set.of(connector), kafka, List.of());
     }
 
     private Optional<Setting> setting() {

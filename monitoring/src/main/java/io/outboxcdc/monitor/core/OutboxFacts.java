@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.core;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
@@ -15,7 +16,8 @@ public record OutboxFacts(
         long bytes,
         List<Partition> partitions,
         OptionalDouble aheadSeconds,
-        double makeAheadSeconds) {
+        double makeAheadSeconds,
+        Optional<InsertCount> inserts) {
 
     /**
      * A partition.

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalDouble;
 
 /** How large an outbox is. */
@@ -40,7 +41,9 @@ final class TableReading {
                 all.stream().mapToLong(OutboxFacts::bytes).sum(),
                 first.partitions(),
                 first.aheadSeconds(),
-                first.makeAheadSeconds());
+                first.makeAheadSeconds(),
+                InsertCounts.read(
+                        connection, tables.stream().map(TableName::sql).toList()));
     }
 
     private OutboxFacts read(TableName name) throws SQLException {
@@ -63,7 +66,13 @@ final class TableReading {
             }
         }
         OptionalDouble ahead = partitions.isEmpty() ? OptionalDouble.empty() : ahead(table);
-        return new OutboxFacts(rows, bytes, partitions, ahead, ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(name));
+        return new OutboxFacts(
+                rows,
+                bytes,
+                partitions,
+                ahead,
+                ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(name),
+                Optional.empty());
     }
 
     private OptionalDouble ahead(String table) throws SQLException {

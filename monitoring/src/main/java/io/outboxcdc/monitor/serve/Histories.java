@@ -15,12 +15,24 @@ public final class Histories {
     private static final int MOST_POINTS = 720;
 
     /** Before the first sample. */
-    static final Histories NONE = new Histories(Map.of());
+    static final Histories NONE = new Histories(Map.of(), Map.of());
 
     private final Map<String, Line> kept;
 
-    private Histories(Map<String, Line> kept) {
+    private final Map<String, List<Point>> trends;
+
+    private Histories(Map<String, Line> kept, Map<String, List<Point>> trends) {
         this.kept = kept;
+        this.trends = trends;
+    }
+
+    /** Adds the series of {@link Trends}. */
+    public Histories with(Map<String, List<Point>> series) {
+        return new Histories(kept, series);
+    }
+
+    List<Point> trend(String name, ChartRange range) {
+        return thinned(trends.getOrDefault(name, List.of()), range);
     }
 
     /** Held and unconfirmed bytes over the same times. */
@@ -31,7 +43,7 @@ public final class Histories {
         Map<String, Line> kept = new HashMap<>();
         histories.forEach((key, history) -> kept.put(
                 key, new Line(history.retained().points(), history.unconfirmed().points())));
-        return new Histories(kept);
+        return new Histories(kept, Map.of());
     }
 
     /** The line of a slot for the page; empty for one that has none. */

@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.serve;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -12,16 +14,13 @@ enum PageFile {
     INDEX("/", "index.html", "text/html; charset=utf-8"),
     STYLE("/page.css", "page.css", "text/css; charset=utf-8"),
     SCRIPT("/page.js", "page.js", "text/javascript; charset=utf-8"),
+    CHARTS("/charts.js", "charts.js", "text/javascript; charset=utf-8"),
     CHART_SCRIPT("/uPlot.js", "dist/uPlot.iife.min.js", "text/javascript; charset=utf-8"),
     CHART_STYLE("/uPlot.css", "dist/uPlot.min.css", "text/css; charset=utf-8");
 
     private static final String WEBJAR = "/META-INF/maven/org.webjars.npm/uplot/pom.properties";
-    private static final Map<String, PageFile> BY_PATH = Map.of(
-            INDEX.path, INDEX,
-            STYLE.path, STYLE,
-            SCRIPT.path, SCRIPT,
-            CHART_SCRIPT.path, CHART_SCRIPT,
-            CHART_STYLE.path, CHART_STYLE);
+    private static final Map<String, PageFile> BY_PATH =
+            Stream.of(values()).collect(Collectors.toUnmodifiableMap(file -> file.path, file -> file));
 
     private final String path;
     private final String resource;

@@ -39,6 +39,7 @@ final class StatusJson {
         view.snapshot().slots().forEach(slot -> slot(slots.addObject(), view, slot));
         ArrayNode connectors = status.putArray("connectors");
         view.snapshot().clusters().forEach(cluster -> connectors(connectors, cluster));
+
         return status.toString();
     }
 
@@ -109,6 +110,9 @@ final class StatusJson {
     static String detail(View view, ChartRange range) {
         ObjectNode detail = JSON.createObjectNode();
         detail.put("time", view.snapshot().time().toEpochMilli());
+        Overview overview = new Overview(view);
+        detail.put("verdict", overview.verdict().name());
+        detail.set("pipelines", JSON.valueToTree(overview.pipelines()));
         ArrayNode slots = detail.putArray("slots");
         for (SlotStatus slot : view.snapshot().slots()) {
             ObjectNode json = slot(slots.addObject(), view, slot);
@@ -133,6 +137,17 @@ final class StatusJson {
                 table.put("estimated_rows", outbox.estimatedRows());
                 table.put("bytes", outbox.bytes());
             });
+            json.set("dead_letter_reasons", JSON.valueToTree(overview.deadLetters(slot.expected())));
+            slot.measures()
+                    .facts()
+                    .ifPresent(facts -> facts.safeWalSize()
+                            .ifPresent(safe ->
+                                    json.put("wal_limit_bytes", slot.measures().retainedBytes() + safe)));
+            for (String trend : List.of("lag", "rate")) {
+                points(
+                        json.putArray(trend),
+                        view.histories().trend(slot.expected().key() + "/" + trend, range));
+            }
             view.histories().line(slot.expected().key(), range).ifPresent(line -> {
                 points(json.putArray("retained"), line.retained());
                 points(json.putArray("unconfirmed"), line.unconfirmed());
@@ -165,6 +180,8 @@ final class StatusJson {
             json.put("about", String.join(" ", alert.labels().values()));
             json.put("since", alert.since().toEpochMilli());
             json.put("detail", alert.text());
+            json.put("subject", overview.subject(alert));
+            json.put("command", overview.command(alert));
         }
         return detail.toString();
     }

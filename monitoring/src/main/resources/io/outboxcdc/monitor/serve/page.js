@@ -1,12 +1,16 @@
 "use strict";
 
+const HEALTH = {
+  HEALTHY: ["good", "Healthy"],
+  DEGRADED: ["middling", "Degraded"],
+  FAILING: ["bad", "Failing"],
+  UNKNOWN: ["middling", "Unknown"],
+  NOT_MONITORED: ["quiet", "Not monitored"],
+};
 const REFRESH_MS = 2000;
 const STALE_MS = 30000;
 const FLOWING = ["OK"];
 const MIDDLING = ["CATCHING_UP", "HELD_BY_TRANSACTION", "BACKPRESSURE", "UNKNOWN"];
-/** Round numbers where a kB is 1024 bytes. */
-const BYTE_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
-const charts = new Map();
 const range = document.getElementById("range");
 
 function element(name, className, text) {
@@ -24,13 +28,6 @@ function bytes(value) {
     unit++;
   }
   return (unit === 0 || value >= 100 ? value.toFixed(0) : value.toFixed(1)) + " " + units[unit];
-}
-
-/** A time of the axis, as exact as the step between two of them, both in seconds. */
-function moment(time, step) {
-  const parts = step >= 86400 ? { day: "numeric", month: "short" }
-    : { hour: "2-digit", minute: "2-digit", ...(step < 60 && { second: "2-digit" }), hourCycle: "h23" };
-  return new Intl.DateTimeFormat([], parts).format(time * 1000);
 }
 
 function count(number, one) {
@@ -66,6 +63,7 @@ function forecast(slot) {
 function figures(slot) {
   const list = slot.state === "MISSING" ? [] : [
     ["WAL retained", bytes(slot.retained_bytes)],
+    ["WAL limit", slot.wal_limit_bytes ? bytes(slot.wal_limit_bytes) : "none"],
     ["Unconfirmed", bytes(slot.unconfirmed_bytes)],
     ["Lag", (slot.lag_at_least ? "at least " : "") + duration(slot.lag_seconds)],
     ["Forecast", forecast(slot)],
@@ -84,37 +82,6 @@ function figures(slot) {
   return list;
 }
 
-function colour(name) {
-  return getComputedStyle(document.documentElement).getPropertyValue(name).trim();
-}
-
-function chartData(slot) {
-  const behind = new Map(slot.unconfirmed.map(([time, value]) => [time, value]));
-  return [
-    slot.retained.map(([time]) => time / 1000),
-    slot.retained.map(([, value]) => value),
-    slot.retained.map(([time]) => behind.get(time) ?? null),
-  ];
-}
-
-function newChart(holder, slot) {
-  const axis = { stroke: () => colour("--quiet"), grid: { stroke: () => colour("--line") } };
-  return new uPlot({
-    width: holder.clientWidth,
-    height: 200,
-    series: [
-      { label: "Time", value: (u, v) => v == null ? "" : new Date(v * 1000).toLocaleString([], { hourCycle: "h23" }) },
-      { label: "WAL retained", stroke: () => colour("--held"), width: 2, points: { show: false }, value: (u, v) => v == null ? "" : bytes(v) },
-      { label: "Unconfirmed", stroke: () => colour("--behind"), width: 2, points: { show: false }, value: (u, v) => v == null ? "" : bytes(v) },
-    ],
-    scales: { y: { range: (u, low, high) => [0, Math.max(high * 1.1, 1024)] } },
-    axes: [
-      { ...axis, space: 70, values: (u, values, index, space, step) => values.map(value => moment(value, step)) },
-      { ...axis, size: 85, incrs: BYTE_STEPS, values: (u, values) => values.map(bytes) },
-    ],
-  }, chartData(slot), holder);
-}
-
 function showSlot(slot) {
   const key = slot.database + "/" + slot.slot;
   let card = document.querySelector(`article[data-key="${CSS.escape(key)}"]`);
@@ -122,7 +89,9 @@ function showSlot(slot) {
     card = element("article");
     card.dataset.key = key;
     card.tabIndex = 0;
-    card.append(element("div", "words"), element("div", "chart"));
+    const plots = element("div", "charts");
+    plots.append(...["rate", "lag", "wal"].map(name => element("div", "chart " + name)));
+    card.append(element("div", "words"), plots);
     document.getElementById("slots").append(card);
   }
   const title = element("div", "title");
@@ -136,15 +105,11 @@ function showSlot(slot) {
     numbers.append(pair);
   }
   words.push(numbers);
+  const reasons = Object.entries(slot.dead_letter_reasons).map(([reason, letters]) => letters + " " + reason);
+  if (reasons.length) words.push(element("p", "reasons middling", "Unresolved dead letters: " + reasons.join(", ")));
   card.setAttribute("aria-label", key + " " + slot.state);
   replaceChildren(card.querySelector(".words"), words);
-  if (!slot.retained || slot.retained.length < 2) return;
-  const holder = card.querySelector(".chart");
-  if (charts.has(key)) {
-    charts.get(key).setData(chartData(slot));
-  } else {
-    charts.set(key, newChart(holder, slot));
-  }
+  showCharts(card, slot);
 }
 
 function showList(id, items, nothing) {
@@ -157,9 +122,51 @@ function alertItem(alert) {
   name.href = "docs/how-to/react-to-a-slot-alert.md#" + alert.name.toLowerCase();
   item.append(
     name,
-    element("p", "", alert.summary + " (" + alert.about + "), for " + duration((Date.now() - alert.since) / 1000) + ". "
-      + alert.detail));
+    element("p", "", alert.summary + ". " + alert.detail));
   return item;
+}
+
+function showAlerts(alerts) {
+  const groups = new Map();
+  for (const alert of alerts) {
+    const key = alert.subject + "\n" + alert.command;
+    groups.set(key, [...groups.get(key) ?? [], alert]);
+  }
+  const cards = [...groups.values()].map(group => {
+    const since = Math.min(...group.map(alert => alert.since));
+    const list = element("ul");
+    list.append(...group.map(alertItem));
+    const card = element("div", "group");
+    card.append(element("h3", "", group[0].subject + ", for " + duration((Date.now() - since) / 1000)),
+      list, element("code", "", group[0].command));
+    return card;
+  });
+  replaceChildren(document.getElementById("alerts"), cards.length ? cards : [element("p", "group quiet", "None.")]);
+}
+
+function showVerdict(health, reason) {
+  const verdict = document.getElementById("verdict");
+  const text = HEALTH[health][1] + (reason ? ": " + reason : "");
+  verdict.className = HEALTH[health][0];
+  // Screen readers announce every change.
+  if (verdict.textContent !== text) verdict.textContent = text;
+}
+
+function showOverview(detail, stale) {
+  const worst = Object.values(detail.pipelines).flat().find(stage => stage.health === detail.verdict);
+  const reason = worst ? worst.name + " (" + worst.detail + ")" : detail.alerts[0]?.summary;
+  if (stale) showVerdict("UNKNOWN", "no current sample");
+  else showVerdict(detail.verdict, detail.verdict === "HEALTHY" ? "" : reason);
+  replaceChildren(document.getElementById("pipelines"), Object.entries(detail.pipelines).flatMap(([name, stages]) => {
+    const strip = element("ol", "stages");
+    for (const stage of stages) {
+      const [style, label] = HEALTH[stage.health];
+      const item = element("li", style);
+      item.append(element("strong", "", stage.name + ": " + label), element("p", "", stage.detail));
+      strip.append(item);
+    }
+    return [element("p", "quiet", name), strip];
+  }));
 }
 
 function connectorItem(connector) {
@@ -189,7 +196,8 @@ function show(detail) {
   freshness.className = age > STALE_MS ? "stale" : "";
   freshness.textContent = age > STALE_MS ? "The last sample is " + duration(age / 1000) + " old" : "Sampling; " + count(detail.alerts.length, "active alert");
   detail.slots.forEach(showSlot);
-  showList("alerts", detail.alerts.map(alertItem), "None.");
+  showAlerts(detail.alerts);
+  showOverview(detail, age > STALE_MS);
   showList("connectors", detail.connectors.map(connectorItem), "None configured.");
   const relays = detail.databases.filter(database => database.relay);
   document.getElementById("relays-section").hidden = relays.length === 0;
@@ -215,6 +223,7 @@ async function load() {
     const freshness = document.getElementById("freshness");
     freshness.className = "stale";
     freshness.textContent = "The monitor is unreachable. The data below may be stale.";
+    showVerdict("UNKNOWN", "no current sample");
   }
 }
 
@@ -234,9 +243,6 @@ function restoreRange() {
   range.value = [...range.options].some(option => option.value === value) ? value : "";
 }
 
-addEventListener("resize", () => charts.forEach(chart =>
-  chart.setSize({ width: chart.root.parentElement.clientWidth, height: 200 })));
-matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => charts.forEach(chart => chart.redraw()));
 range.addEventListener("change", rememberRange);
 addEventListener("hashchange", () => { restoreRange(); load(); });
 restoreRange();

@@ -255,7 +255,8 @@ public final class SampleBuilder {
 
     /** The outbox has these partitions. */
     public SampleBuilder partitions(OutboxFacts.Partition... partitions) {
-        outboxes = Map.of("outbox", new OutboxFacts(0, 0, List.of(partitions), OptionalDouble.empty(), 1));
+        outboxes = Map.of(
+                "outbox", new OutboxFacts(0, 0, List.of(partitions), OptionalDouble.empty(), 1, Optional.empty()));
         return this;
     }
 

@@ -1,0 +1,183 @@
+package io.outboxcdc.cli.status;
+
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.cli.arguments.ConnectArgument;
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.console.Interruption;
+import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.monitor.core.ExpectedSlot;
+import io.outboxcdc.monitor.core.Thresholds;
+import io.outboxcdc.monitor.health.Health;
+import io.outboxcdc.monitor.health.Stage;
+import io.outboxcdc.monitor.read.ConnectTarget;
+import io.outboxcdc.monitor.read.DatabaseTarget;
+import io.outboxcdc.monitor.sample.Sampler;
+import io.outboxcdc.monitor.sample.SlotStatus;
+import io.outboxcdc.monitor.sample.Sources;
+import io.outboxcdc.stack.PostgresAddress;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/** Samples a pipeline as the monitor does, and prints a verdict. */
+@Command(
+        name = "status",
+        description = {
+            "Shows whether the pipeline is healthy: connector, slot, lag, rate, dead letters and parked messages.",
+            "Read-only. Needs the monitor's privileges, but no running monitor."
+        },
+        footer = {"Example:", "  outboxctl status --watch"},
+        exitCodeListHeading = "Exit codes:%n",
+        exitCodeList = {"0:healthy", "1:could not check", "2:invalid arguments", "3:degraded or failing", "4:unknown"})
+public final class StatusCommand implements Callable<Integer> {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final int SAMPLES_PER_SCREEN = 4;
+
+    private final Interruption interruption;
+
+    @Mixin
+    private DatabaseArgument database = new DatabaseArgument();
+
+    @Mixin
+    private ConnectArgument connect = new ConnectArgument();
+
+    @Mixin
+    private KafkaArguments kafka = new KafkaArguments();
+
+    @Mixin
+    private CommandOutput output = new CommandOutput();
+
+    @Option(names = "--connector", paramLabel = "NAME", description = "Connector name (default: ${DEFAULT-VALUE}).")
+    private String connector = "outbox";
+
+    @Option(
+            names = "--slot",
+            paramLabel = "SLOT",
+            description =
+                    "Replication slot (default: the connector's). Without Kafka Connect, also the publication name.")
+    private @Nullable String slot;
+
+    @Option(
+            names = "--table",
+            paramLabel = "TABLE",
+            description = "Outbox table, without Kafka Connect (default: public.outbox).")
+    private @Nullable String table;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            defaultValue = "35s",
+            description = "How long to wait for the slot to catch up (default: ${DEFAULT-VALUE}).")
+    private Duration wait = Duration.ZERO;
+
+    @Option(names = "--watch", description = "Print the status every few seconds until Ctrl-C.")
+    private boolean watch;
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    StatusCommand(Interruption interruption) {
+        this.interruption = interruption;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        PostgresAddress address = database.address();
+        Map<String, String> client = new HashMap<>();
+        if (kafka.areGiven()) {
+            kafka.client().forEach((key, value) -> client.put(key.toString(), value.toString()));
+        }
+        List<ConnectTarget> clusters = connect.isGiven() ? List.of(connect.target(connector, client)) : List.of();
+        Optional<Pipeline> pipeline = clusters.stream().findFirst().flatMap(this::pipeline);
+        if (pipeline.isEmpty() && slot == null && !connector.equals("outbox")) {
+            throw new CommandFailure("Cannot read connector " + connector
+                    + " from Kafka Connect. Check --connect-url and --connector, or pass --slot and --table.");
+        }
+        OutboxTables tables =
+                new OutboxTables(pipeline, Stream.ofNullable(table).toList());
+        String name = slot == null ? tables.slot() : slot;
+        ExpectedSlot expected = new ExpectedSlot(
+                "main",
+                name,
+                name,
+                table == null ? "public.outbox" : table,
+                clusters.stream().findFirst().map(cluster -> new ExpectedSlot.ConnectorRef(cluster.name(), connector)),
+                false,
+                pipeline,
+                Set.of());
+        List<DatabaseTarget> databases = List.of(new DatabaseTarget(
+                "main",
+                address.jdbcUrlWithoutPassword(),
+                address.user(),
+                address.password(),
+                List.of(expected),
+                Optional.empty(),
+                OptionalLong.empty(),
+                Optional.empty(),
+                List.of()));
+        command.commandLine().getErr().println("Observing " + address + " ...");
+        command.commandLine().getErr().flush();
+        try (Sources sources = new Sources(databases, clusters);
+                Backlogs backlogs = new Backlogs(address, tables, client)) {
+            return observe(new Sampler(Clock.systemUTC(), sources, databases, Thresholds.USUAL, INTERVAL), backlogs);
+        }
+    }
+
+    private int observe(Sampler sampler, Backlogs backlogs) throws InterruptedException {
+        interruption.endsInOrder();
+        Instant deadline = Instant.now().plus(wait);
+        int exitCode = Interruption.EXIT_CODE;
+        int samples = 0;
+        do {
+            SlotStatus status = sampler.sample().slots().get(0);
+            if (++samples >= SAMPLES_PER_SCREEN
+                    && (watch || isDecided(status) || Instant.now().isAfter(deadline))) {
+                exitCode = StatusReport.print(output, status, backlogs);
+                samples = 0;
+                if (!watch || command.commandLine().getOut().checkError()) {
+                    break;
+                }
+            }
+        } while (!interruption.await(INTERVAL));
+        return exitCode;
+    }
+
+    private static boolean isDecided(SlotStatus status) {
+        return !status.measures().lag().atLeast()
+                || Stage.slot(status.finding()).health() == Health.FAILING
+                || Stage.connector(status.observation(), status.finding().state())
+                                .health()
+                        == Health.FAILING;
+    }
+
+    private Optional<Pipeline> pipeline(ConnectTarget cluster) {
+        try {
+            return new ConnectClient(cluster.url(), cluster.user(), cluster.password(), Duration.ofSeconds(10))
+                    .config(connector)
+                    .map(Pipeline::of);
+        } catch (ConnectRestException e) {
+            // The connector stage reports it.
+            return Optional.empty();
+        }
+    }
+}

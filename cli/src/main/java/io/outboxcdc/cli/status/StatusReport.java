@@ -1,0 +1,88 @@
+package io.outboxcdc.cli.status;
+
+import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.monitor.core.Observation;
+import io.outboxcdc.monitor.core.Reading;
+import io.outboxcdc.monitor.core.ServerFacts;
+import io.outboxcdc.monitor.core.SlotState;
+import io.outboxcdc.monitor.core.TimeLag;
+import io.outboxcdc.monitor.core.Words;
+import io.outboxcdc.monitor.health.Health;
+import io.outboxcdc.monitor.health.Stage;
+import io.outboxcdc.monitor.sample.SlotStatus;
+
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Prints one status screen. */
+final class StatusReport {
+    private StatusReport() {}
+
+    /** Returns the exit code. */
+    static int print(CommandOutput output, SlotStatus slot, Backlogs backlogs) {
+        Observation sample = slot.observation();
+        Optional<Double> rate = backlogs.rate();
+        Optional<Reading<Long>> letters =
+                sample.kafka().flatMap(Reading::reason).isPresent() ? Optional.empty() : backlogs.deadLetters();
+        Reading<Long> parked = backlogs.parked();
+        Optional<Stage> relay = sample.server()
+                .value()
+                .flatMap(ServerFacts::relay)
+                .filter(found -> sample.slot().isEmpty())
+                .map(Stage::relay);
+        List<Stage> stages = new ArrayList<>(List.of(Stage.database(sample.server())));
+        stages.addAll(relay.map(List::of)
+                .orElseGet(() -> List.of(
+                        slotStage(slot), Stage.connector(sample, slot.finding().state()))));
+        stages.add(Stage.topics(sample, letters));
+        stages.add(Stage.consumers(Optional.of(parked), List.of()));
+        Health verdict = Health.worst(stages.stream().map(Stage::health));
+        Map<String, Object> figures = new LinkedHashMap<>();
+        List<String> lines =
+                new ArrayList<>(List.of(verdict + " at " + sample.now().truncatedTo(ChronoUnit.SECONDS)));
+        stages.forEach(stage -> lines.add("  %-10s %-14s %s".formatted(stage.name(), stage.health(), stage.detail())));
+        if (sample.slot().isPresent()) {
+            TimeLag lag = slot.measures().lag();
+            figures.put("lag_seconds", lag.seconds());
+            figures.put("lag_at_least", lag.atLeast());
+            figures.put("retained_bytes", slot.measures().retainedBytes());
+            lines.add("  Lag        %s%s; slot %s retains %s of WAL"
+                    .formatted(
+                            lag.atLeast() ? "at least " : "",
+                            Words.duration(lag.seconds()),
+                            slot.expected().slot(),
+                            Words.bytes(slot.measures().retainedBytes())));
+        }
+        rate.ifPresent(value -> figures.put("events_per_second", value));
+        lines.add("  Rate       "
+                + rate.map(value -> String.format(Locale.ROOT, "about %.1f events written per second", value))
+                        .orElse("unknown"));
+        letters.flatMap(Reading::value).ifPresent(count -> figures.put("unresolved_dead_letters", count));
+        parked.value().ifPresent(count -> figures.put("parked_messages", count));
+        String cause = relay.isEmpty() && slot.finding().state() != SlotState.OK
+                ? Words.sentence(slot.finding().cause()) + " " + slot.finding().next()
+                : "";
+        output.put("stages", stages);
+        output.put("figures", figures);
+        output.put("cause", cause);
+        if (!output.isJson()) {
+            lines.forEach(output::say);
+            output.say(cause);
+        }
+        int exitCode = verdict == Health.HEALTHY ? 0 : verdict == Health.UNKNOWN ? 4 : 3;
+        return output.finish(
+                verdict.name().toLowerCase(Locale.ROOT), sample.server().value().isEmpty() ? 1 : exitCode);
+    }
+
+    /** A stalled connector looks healthy until it has been observed for long enough. */
+    private static Stage slotStage(SlotStatus slot) {
+        return slot.finding().state() == SlotState.OK && slot.measures().lag().atLeast()
+                ? new Stage("Slot", Health.UNKNOWN, "has not caught up since this command started")
+                : Stage.slot(slot.finding());
+    }
+}

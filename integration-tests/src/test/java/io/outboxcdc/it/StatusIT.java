@@ -1,0 +1,82 @@
+package io.outboxcdc.it;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.OutboxPipeline;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The status command and the monitor's page give the same verdict for a live pipeline. */
+@Tag("full")
+@RequiresProgram("chromium")
+class StatusIT {
+    private static final Duration SOON = Duration.ofMinutes(2);
+
+    @Test
+    void healthyThenADeadLetterThenAPausedConnector(@TempDir Path folder) throws Exception {
+        PlaywrightAssertions.setDefaultAssertionTimeout((double) SOON.toMillis());
+        try (WatchedPipeline watched =
+                        WatchedPipeline.start(folder, Map.of("alert.OutboxStalledDownstream.for", "1s"));
+                Playwright playwright = Playwright.create(
+                        new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))) {
+            Page page = playwright
+                    .chromium()
+                    .launch(new BrowserType.LaunchOptions().setExecutablePath(Path.of("/usr/bin/chromium")))
+                    .newPage();
+            page.navigate(watched.monitor().url().toString());
+            assertThat(status(watched, 0)).startsWith("HEALTHY").contains("events written per second");
+            assertThat(page.locator(".stages .good")).hasCount(5);
+
+            watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
+            assertThat(page.locator(".reasons")).containsText("1 TOPIC_ILLEGAL");
+            assertThat(page.locator("#verdict")).containsText("Degraded");
+            assertThat(new ObjectMapper()
+                            .readTree(status(watched, 3, "--output", "json"))
+                            .at("/figures/unresolved_dead_letters")
+                            .asInt())
+                    .isOne();
+
+            watched.connect().pause(OutboxPipeline.CONNECTOR);
+            try {
+                watched.outbox().insert(OutboxRow.of("order").key("x"));
+                assertThat(page.locator(".stages .bad")).containsText("Connector");
+                assertThat(status(watched, 3)).startsWith("FAILING").contains("PAUSED");
+                assertThat(page.locator("#alerts")).containsText("/connectors/outbox/resume");
+                assertThat(page.locator("article canvas")).hasCount(3);
+                page.screenshot(new Page.ScreenshotOptions()
+                        .setPath(Path.of("target", "slot-monitor-paused.png"))
+                        .setFullPage(true));
+            } finally {
+                watched.connect().resume(OutboxPipeline.CONNECTOR);
+            }
+        }
+    }
+
+    private static String status(WatchedPipeline watched, int exitCode, String... options) throws Exception {
+        LocalStack stack = watched.pipeline().stack();
+        Outboxctl run = Outboxctl.startWith(
+                Map.of(
+                        "JDBC_URL",
+                        stack.postgres().jdbcUrl(),
+                        "CONNECT_URL",
+                        stack.connectUrl().toString(),
+                        "KAFKA_BOOTSTRAP_SERVERS",
+                        stack.bootstrapServers()),
+                Stream.concat(Stream.of("status"), Stream.of(options)).toArray(String[]::new));
+        assertThat(run.awaitExit(SOON)).as(run::everything).isEqualTo(exitCode);
+        return run.output();
+    }
+}

@@ -1,0 +1,140 @@
+package io.outboxcdc.monitor.serve;
+
+import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.Severity;
+import io.outboxcdc.monitor.metric.Metric;
+import io.outboxcdc.monitor.metric.Measurement;
+import io.outboxcdc.monitor.health.Health;
+import io.outboxcdc.monitor.health.Stage;
+import io.outboxcdc.monitor.sample.SlotStatus;
+import io.outboxcdc.monitor.core.GroupLag;
+import io.outboxcdc.monitor.core.Reading;
+import io.outboxcdc.monitor.core.ExpectedSlot;
+import io.outboxcdc.monitor.core.Observation;
+import io.outboxcdc.monitor.core.ServerFacts;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.Map;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.monitor.sample.Snapshot.DatabaseStatus;
+
+/** The stages of each pipeline and the overall verdict. */
+record Overview(View view) {
+
+    Health verdict() {
+        return Health.worst(Stream.concat(
+                pipelines().values().stream().flatMap(List::stream).map(Stage::health),
+                view.alerts().stream()
+                        .filter(alert -> alert.resolved().isEmpty())
+                        .map(alert -> alert.rule().severity() == Severity.PAGE ? Health.FAILING : Health.DEGRADED)));
+    }
+
+    Map<String, List<Stage>> pipelines() {
+        Map<String, List<Stage>> pipelines = new LinkedHashMap<>();
+        for (DatabaseStatus database : view.snapshot().databases()) {
+            List<SlotStatus> slots = view.snapshot().slots().stream()
+                    .filter(slot -> slot.expected().database().equals(database.name()))
+                    .toList();
+            slots.forEach(slot -> pipelines.put(slot.expected().key(), stages(slot)));
+            if (slots.isEmpty()) {
+                List<Stage> stages = new ArrayList<>(List.of(Stage.database(database.reading())));
+                database.reading()
+                        .value()
+                        .flatMap(ServerFacts::relay)
+                        .map(Stage::relay)
+                        .ifPresent(stages::add);
+                stages.add(Stage.consumers(count(Metric.INBOX_PARKED_MESSAGES, database.name()), List.of()));
+                pipelines.put(database.name(), stages);
+            }
+        }
+        return pipelines;
+    }
+
+    Map<String, Long> deadLetters(ExpectedSlot slot) {
+        Map<String, Long> byReason = new TreeMap<>();
+        measured(Metric.DEAD_LETTERS_UNRESOLVED_BY_REASON, slot.database(), slot.slot())
+                .filter(found -> found.value() > 0)
+                .forEach(found -> byReason.put(found.label("reason"), (long) found.value()));
+        return byReason;
+    }
+
+    /** The first command to run. Alerts about one pipeline that share it have one cause, and the page groups them. */
+    String command(Alert alert) {
+        Optional<SlotStatus> slot = slotOf(alert);
+        Optional<String> name =
+                slot.flatMap(found -> found.expected().connector()).map(ExpectedSlot.ConnectorRef::name);
+        String connector = name.filter(given -> !given.equals("outbox"))
+                .map(given -> " --connector '" + given.replace("'", "'\\''") + "'")
+                .orElse("");
+        boolean paused = slot.filter(found -> Stage.slot(found.finding()).health() != Health.FAILING)
+                .flatMap(found -> found.observation().connector())
+                .flatMap(Reading::value)
+                .flatMap(found -> found)
+                .filter(found -> found.state().equals("PAUSED"))
+                .isPresent();
+        return switch (alert.rule()) {
+            case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED -> "outboxctl deadletters list" + connector;
+            case INBOX_PARKED -> "outboxctl inbox list";
+            case PARTITIONS_SHORT, PARTITIONS_END_SOON, UPKEEP_FAILING -> "outboxctl maintain";
+            case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, EVENTS_OWED -> "outboxctl slot recover --dry-run" + connector;
+            default ->
+                paused
+                        ? "curl -X PUT \"${CONNECT_URL%/}" + ConnectClient.path(name.orElseThrow()) + "/resume\""
+                        : "outboxctl status" + connector;
+        };
+    }
+
+    String subject(Alert alert) {
+        return slotOf(alert).map(slot -> slot.expected().key()).orElse(alert.group());
+    }
+
+    private Optional<SlotStatus> slotOf(Alert alert) {
+        return view.snapshot().slots().stream()
+                .filter(slot -> slot.expected()
+                                .key()
+                                .equals(alert.group() + "/" + alert.labels().get("slot"))
+                        || slot.expected()
+                                .connector()
+                                .filter(connector -> connector
+                                        .toString()
+                                        .equals(alert.group() + "/"
+                                                + alert.labels().get("connector")))
+                                .isPresent())
+                .findFirst();
+    }
+
+    private List<Stage> stages(SlotStatus status) {
+        Observation sample = status.observation();
+        ExpectedSlot slot = status.expected();
+        List<GroupLag> lags = view.snapshot().clusters().stream()
+                .filter(cluster -> slot.connector()
+                        .filter(connector -> connector.cluster().equals(cluster.name()))
+                        .isPresent())
+                .flatMap(cluster -> cluster.lags().stream())
+                .toList();
+        return List.of(
+                Stage.database(sample.server()),
+                Stage.slot(status.finding()),
+                Stage.connector(sample, status.finding().state()),
+                Stage.topics(
+                        sample,
+                        sample.kafka()
+                                .map(kafka -> count(Metric.DEAD_LETTERS_UNRESOLVED, slot.database(), slot.slot())
+                                        .orElse(Reading.unknown("not counted yet")))),
+                Stage.consumers(count(Metric.INBOX_PARKED_MESSAGES, slot.database()), lags));
+    }
+
+    private Optional<Reading<Long>> count(Metric metric, String... labels) {
+        return measured(metric, labels).findFirst().map(found -> Reading.known((long) found.value()));
+    }
+
+    private Stream<Measurement> measured(Metric metric, String... labels) {
+        return view.measurements().stream()
+                .filter(found -> found.metric() == metric
+                        && found.labels().subList(0, labels.length).equals(List.of(labels)));
+    }
+}

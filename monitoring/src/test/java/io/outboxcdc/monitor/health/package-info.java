@@ -1,0 +1,4 @@
+@NullMarked
+package io.outboxcdc.monitor.health;
+
+import org.jspecify.annotations.NullMarked;
