@@ -26,7 +26,7 @@ class DistributionIT {
 
     @Test
     void theJarHoldsOurClassesAndTheTwoInterfacesThatOlderWorkersLack() throws IOException {
-        Map<String, byte[]> jar = read(zip(file("smt-outbox-router-*.jar")));
+        Map<String, byte[]> jar = read(zip(file("smt-outbox-router-" + RouterVersion.VALUE + ".jar")));
 
         assertThat(jar.keySet().stream().filter(name -> name.endsWith(".class")))
                 .contains("io/outboxcdc/router/OutboxRouter.class")
@@ -43,7 +43,7 @@ class DistributionIT {
 
     @Test
     void bothArchivesHoldTheConnectorsFolderWithOurJarInIt() throws IOException {
-        byte[] jar = Files.readAllBytes(file("smt-outbox-router-*.jar"));
+        byte[] jar = Files.readAllBytes(file("smt-outbox-router-" + RouterVersion.VALUE + ".jar"));
 
         assertThatConnectorHolds(jar, read(zip(file("smt-outbox-router-*-plugin.zip"))));
         assertThatConnectorHolds(jar, read(tar(file("smt-outbox-router-*-plugin.tar.gz"))));
