@@ -18,6 +18,20 @@
   </properties>
 
   <dependencies>
+    <!-- For the build order: its stack would be a third one beside the two of this module. -->
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>spring-boot-tests</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- For the build order: tests read what these two leave in target folders. -->
     <dependency>
       <groupId>io.outboxcdc</groupId>

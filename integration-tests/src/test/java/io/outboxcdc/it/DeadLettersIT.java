@@ -59,6 +59,7 @@ class DeadLettersIT extends OperatedPipeline {
     }
 
     @Test
+    @Tag("smoke")
     void lettersAreRedrivenOnceOrDiscardedAndVerifyIsClean() throws Exception {
         UUID good = insert("'order'", "a");
         UUID unwanted = insert("'order'", " ");

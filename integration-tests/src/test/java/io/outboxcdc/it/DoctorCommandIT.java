@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-@Tag("full")
+@Tag("ci")
 class DoctorCommandIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -62,6 +62,7 @@ class DoctorCommandIT {
     }
 
     @Test
+    @Tag("smoke")
     void theLocalStackIsHealthyAndDeliversProbes() throws Exception {
         assertThat(doctor().path("status").asText()).isEqualTo("ok");
         assertThat(doctor("--probe").at("/probe/topic").asText())

@@ -15,7 +15,7 @@ import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
 /** {@code find}, {@code tail} and {@code replay} on a running pipeline. */
-@Tag("full")
+@Tag("ci")
 class EventCommandsIT extends OperatedPipeline {
     @BeforeAll
     static void deploy() {
@@ -23,6 +23,7 @@ class EventCommandsIT extends OperatedPipeline {
     }
 
     @Test
+    @Tag("smoke")
     void findTellsWhereAnEventIs() throws Exception {
         UUID dead = outbox.insertUnchecked(OutboxRow.of("il/legal"));
         UUID id = delivered(OutboxRow.of("found").headers("{\"tenant\": \"a\"}").payload("\"secret\""));

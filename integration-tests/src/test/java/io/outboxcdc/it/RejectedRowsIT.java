@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Rows that Kafka rejects or Debezium cannot decode. Each task starts after they were written, as it does after a restart. */
-@Tag("full")
+@Tag("ci")
 class RejectedRowsIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);

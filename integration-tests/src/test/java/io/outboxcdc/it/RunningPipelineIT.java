@@ -170,7 +170,7 @@ class RunningPipelineIT {
     }
 
     @Test
-    @Tag("smoke")
+    @Tag("ci")
     void tailShowsWhyAnEventIsADeadLetterAndNotWhatIsInIt() throws Exception {
         new OutboxTable(pipeline.stack().postgres())
                 .insertUnchecked(OutboxRow.of("a/b").key("k7").payload("{\"card\": \"not-to-be-shown\"}"));

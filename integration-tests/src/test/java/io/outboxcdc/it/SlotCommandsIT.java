@@ -167,7 +167,6 @@ class SlotCommandsIT {
     }
 
     @Test
-    @Tag("smoke")
     void whatALostSlotHadNotDeliveredIsSentAgainByOneCommand() throws Exception {
         topics.await("outbox.event.again", outbox.insert(OutboxRow.of("again").key("before")), SOON);
         connect().stop(OutboxPipeline.CONNECTOR);

@@ -31,6 +31,7 @@ class SlotRecoverIT extends OperatedPipeline {
     }
 
     @Test
+    @Tag("smoke")
     void oneCommandReplaysExactlyWhatKafkaLacks() throws Exception {
         OutboxRow row = OutboxRow.of("missing");
         UUID before = delivered(row);

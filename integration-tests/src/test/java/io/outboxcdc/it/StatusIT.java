@@ -20,12 +20,13 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The status command and the monitor's page give the same verdict for a live pipeline. */
-@Tag("full")
+@Tag("ci")
 @RequiresProgram("chromium")
 class StatusIT {
     private static final Duration SOON = Duration.ofMinutes(2);
 
     @Test
+    @Tag("smoke")
     void healthyThenADeadLetterThenAPausedConnector(@TempDir Path folder) throws Exception {
         PlaywrightAssertions.setDefaultAssertionTimeout((double) SOON.toMillis());
         try (WatchedPipeline watched =

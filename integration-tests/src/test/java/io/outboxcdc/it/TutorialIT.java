@@ -10,7 +10,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs every command of the tutorial, in order and as written. */
-@Tag("full")
+@Tag("ci")
 @RequiresProgram({"psql", "timeout"})
 class TutorialIT {
 
