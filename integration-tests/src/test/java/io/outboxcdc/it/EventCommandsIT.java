@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 /** {@code find}, {@code tail} and {@code replay} on a running pipeline. */
 @Tag("ci")
 class EventCommandsIT extends OperatedPipeline {

@@ -13,6 +13,7 @@ import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 /** One stack per class, on which commands run with only the environment that {@code up} prints. */
 abstract class OperatedPipeline {
     static final Duration SOON = Duration.ofMinutes(2);

@@ -20,6 +20,7 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 /** The commands take tables, columns, slot and topics from the connector. */
 @Tag("full")
 class OwnTableCommandsIT extends OperatedPipeline {

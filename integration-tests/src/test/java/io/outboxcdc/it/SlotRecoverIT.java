@@ -15,6 +15,7 @@ import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 /** {@code slot recover} loses no event, whatever interrupts it. */
 @Tag("full")
 class SlotRecoverIT extends OperatedPipeline {

@@ -6,6 +6,7 @@ import picocli.CommandLine.Option;
 
 import java.util.ArrayList;
 import java.util.List;
+
 /** A pipeline's tables and slot, with options that override the connector's configuration. */
 public final class OutboxArguments {
     @Mixin

@@ -5,6 +5,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 import java.time.Instant;
+
 /** Parses a point in time, or a duration before now. */
 public final class TimeOption implements ITypeConverter<Instant> {
     @Override

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+
 /** The topics that a command reads. */
 public final class TopicArguments {
     @Spec(Spec.Target.MIXEE)

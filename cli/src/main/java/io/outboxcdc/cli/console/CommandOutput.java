@@ -9,6 +9,7 @@ import picocli.CommandLine.Spec;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
+
 /** The {@code --output} option of a command whose result is lines of text or one JSON object. */
 public final class CommandOutput {
     enum Format {

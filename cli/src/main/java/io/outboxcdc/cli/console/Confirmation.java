@@ -6,6 +6,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.Console;
+
 /** The {@code --dry-run} and {@code --yes} options of a command that changes data. */
 public final class Confirmation {
     @Spec(Spec.Target.MIXEE)

@@ -3,6 +3,7 @@ package io.outboxcdc.cli.console;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.HexFormat;
+
 /** Escapes characters that a terminal would act on instead of printing. The escapes are also valid inside JSON strings. */
 public final class TerminalText {
     private TerminalText() {}

@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+
 /** Tells what happened to one event. */
 @Command(
         name = "find",

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+
 /** Replays a fixed list of rows through the running pipeline, one short transaction at a time. Writers are not blocked. */
 final class BatchedReplay {
     record Batch(long replayed, List<ReplayQueue.Refusal> refused) {}

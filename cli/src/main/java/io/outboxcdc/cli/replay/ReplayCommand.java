@@ -25,6 +25,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+
 /** Publishes selected events a second time. */
 @Command(
         name = "replay",

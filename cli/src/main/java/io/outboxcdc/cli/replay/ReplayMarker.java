@@ -6,6 +6,7 @@ import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.cli.topics.HeaderText;
 
 import java.util.Set;
+
 /** The header that names a replay. It stays in the row's headers column, where it also records the replay's progress. */
 public record ReplayMarker(String name) {
     private static final Set<String> JSON_TYPES = Set.of("json", "jsonb", "text", "character varying");

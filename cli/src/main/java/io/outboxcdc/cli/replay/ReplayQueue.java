@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+
 /**
  * The rows to replay, in the temporary table {@code again} of the current transaction. A row's own columns are stored as one record
  * literal, so tables of any shape share one order and no column name can clash. Not thread-safe.

@@ -19,6 +19,7 @@ import java.util.StringJoiner;
 import java.util.UUID;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 /** Which events to replay. An event must match every option, and any value of a repeated option. */
 final class ReplaySelection {
     @Parameters(paramLabel = "ID", description = "Event ids.")

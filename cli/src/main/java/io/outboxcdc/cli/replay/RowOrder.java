@@ -6,6 +6,7 @@ import io.outboxcdc.cli.tables.MappedTable;
 import io.outboxcdc.cli.tables.Sql;
 
 import java.time.Instant;
+
 /**
  * SQL for the original order of an outbox's rows, which the query must alias as {@code event}.
  *

@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+
 /** What keeps a recovery from working, and what it may be unable to restore. */
 record RecoveryRisks(Connection connection, Pipeline pipeline) {
     private static final String DELETERS = """

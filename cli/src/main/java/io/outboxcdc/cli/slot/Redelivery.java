@@ -14,6 +14,7 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+
 /**
  * Replays outbox events in their order through a recreated slot. Writers block meanwhile, so their events follow the replayed ones.
  * The login needs REPLICATION and the privileges of the tables' owner. Not thread-safe.

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+
 /** Recovers a pipeline from a lost slot in one command. */
 @Command(
         name = "recover",

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+
 /** JDBC calls with text parameters, and quoting for statements that take no parameters. */
 public final class Sql {
     private Sql() {}

@@ -20,6 +20,7 @@ import java.time.ZoneId;
 import java.util.OptionalLong;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 /** Prints events as table rows, or as one JSON object per line. */
 final class EventPrinter {
     private final ObjectMapper mapper = new ObjectMapper();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+
 /** Which events {@code tail} shows. An event must match every option, and any value of a repeated option. */
 final class TailFilter {
     @Option(names = "--id", paramLabel = "ID", description = "Only this event; repeatable.")

@@ -5,6 +5,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+
 /** Where a record is, and its headers, for text and JSON output. */
 public record RecordView(String topic, int partition, long offset, String timestamp, Map<String, String> headers) {
     public static RecordView of(ConsumerRecord<?, ?> record) {

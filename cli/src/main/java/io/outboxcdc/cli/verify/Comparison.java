@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+
 /** Feeds rows and records to the ledger, and passes its findings on with the events' own ids. */
 final class Comparison implements AutoCloseable {
     /** For a row without a time: older than every other, but still pending while nothing is settled. */

@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
  * Maps event ids of any type to the fixed-size keys that the ledger sorts, and back. UUIDs and integers are encoded in the key.
  * Other ids are hashed, and their text is kept in temporary files so that memory stays bounded.

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+
 /** Reads the rows of all tables in one snapshot, and a WAL position after all their commits. */
 final class OutboxDatabase implements AutoCloseable {
     /**

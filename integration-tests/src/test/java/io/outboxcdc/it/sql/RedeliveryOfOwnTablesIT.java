@@ -22,6 +22,7 @@ import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 /** Slot recovery for tables that our scripts did not create. */
 class RedeliveryOfOwnTablesIT extends EachPostgresVersion {
     private static final String STOCK_COLUMNS =

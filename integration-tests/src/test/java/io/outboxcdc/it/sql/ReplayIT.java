@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 /** What {@code replay} puts into the slot. */
 class ReplayIT extends EachPostgresVersion {
     @Test

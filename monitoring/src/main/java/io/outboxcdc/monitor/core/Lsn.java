@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.core;
 
 import org.postgresql.replication.LogSequenceNumber;
+
 /**
  * A position in the write-ahead log, in bytes since its beginning.
  *

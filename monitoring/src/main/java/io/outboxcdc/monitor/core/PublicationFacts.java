@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /** A slot's pipeline, what the catalogs say about its objects, and the finding codes that the operator accepts. */
 public record PublicationFacts(Pipeline pipeline, Catalog catalog, Set<String> accepted) {
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.read;
 
 import io.outboxcdc.monitor.read.Capabilities.Source;
+
 /**
  * The statements, for PostgreSQL 14 to 18. A role with {@code pg_monitor} may run all of them; none takes a lock that a
  * writer could wait for.

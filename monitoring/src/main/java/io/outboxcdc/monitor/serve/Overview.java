@@ -1,26 +1,27 @@
 package io.outboxcdc.monitor.serve;
 
+import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.Severity;
-import io.outboxcdc.monitor.metric.Metric;
-import io.outboxcdc.monitor.metric.Measurement;
+import io.outboxcdc.monitor.core.ExpectedSlot;
+import io.outboxcdc.monitor.core.GroupLag;
+import io.outboxcdc.monitor.core.Observation;
+import io.outboxcdc.monitor.core.Reading;
+import io.outboxcdc.monitor.core.ServerFacts;
 import io.outboxcdc.monitor.health.Health;
 import io.outboxcdc.monitor.health.Stage;
+import io.outboxcdc.monitor.metric.Measurement;
+import io.outboxcdc.monitor.metric.Metric;
 import io.outboxcdc.monitor.sample.SlotStatus;
-import io.outboxcdc.monitor.core.GroupLag;
-import io.outboxcdc.monitor.core.Reading;
-import io.outboxcdc.monitor.core.ExpectedSlot;
-import io.outboxcdc.monitor.core.Observation;
-import io.outboxcdc.monitor.core.ServerFacts;
+import io.outboxcdc.monitor.sample.Snapshot.DatabaseStatus;
+
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.Optional;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import java.util.ArrayList;
-import java.util.Map;
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.monitor.sample.Snapshot.DatabaseStatus;
 
 /** The stages of each pipeline and the overall verdict. */
 record Overview(View view) {

@@ -1,13 +1,13 @@
 package io.outboxcdc.monitor.serve;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The page's files, all of them in the monitor's jar, so that the page needs no other host. */
 enum PageFile {

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.model.TableId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+
 /**
  * A pipeline's objects in one database. An object is empty when it does not exist or the pipeline does not name it.
  *

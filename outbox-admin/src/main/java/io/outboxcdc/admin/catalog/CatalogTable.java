@@ -6,6 +6,7 @@ import io.outboxcdc.admin.model.TableId;
 
 import java.util.List;
 import java.util.Optional;
+
 /**
  * A table, and what one publication publishes of it.
  *

@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+
 /** Runs queries on one connection and maps their rows. */
 public record Queries(Connection connection) {
 

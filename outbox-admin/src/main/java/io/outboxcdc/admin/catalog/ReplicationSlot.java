@@ -5,6 +5,7 @@ import org.postgresql.replication.LogSequenceNumber;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
+
 /**
  * A row of {@code pg_replication_slots}.
  *

@@ -3,6 +3,7 @@ package io.outboxcdc.admin.catalog;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.OptionalLong;
+
 /**
  * The server settings that affect replication slots.
  *

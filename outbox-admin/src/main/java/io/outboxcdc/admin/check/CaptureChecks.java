@@ -9,6 +9,7 @@ import io.outboxcdc.admin.model.TableId;
 
 import java.util.List;
 import java.util.Optional;
+
 /** Whether the connector's filters let new outbox rows through to the router. */
 final class CaptureChecks {
 

@@ -8,6 +8,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+
 /** The list of checks that {@code outboxctl} and the monitor share. */
 public final class Checks {
 

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.model.Pipeline;
 
 import java.util.EnumSet;
 import java.util.List;
+
 /** Whether the converters write what the router produces: text or bytes unchanged, unless it builds structures. */
 final class ConverterChecks {
 

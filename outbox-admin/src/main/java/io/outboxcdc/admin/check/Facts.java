@@ -7,6 +7,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+
 /**
  * What is known about a pipeline's surroundings. Checks skip whatever is empty.
  *

@@ -3,6 +3,7 @@ package io.outboxcdc.admin.check;
 import io.outboxcdc.admin.model.TableId;
 
 import java.util.List;
+
 /** Collects findings about one object. */
 record Findings(List<Finding> all, String object) {
 

@@ -6,6 +6,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+
 /** Whether the brokers can create the pipeline's topics and complete its transactions. */
 final class KafkaChecks {
 

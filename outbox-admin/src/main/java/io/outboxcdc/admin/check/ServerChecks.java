@@ -5,6 +5,7 @@ import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.catalog.ServerSettings;
 
 import java.util.Set;
+
 /** Server settings that prevent replication or make an outage worse. */
 final class ServerChecks {
 

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
 
 import java.util.List;
+
 /** Settings that put events at risk. {@code docs/reference/connector-settings.md} gives the reasons. */
 record SettingChecks(Pipeline pipeline, Findings out) {
 

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.catalog.ServerSettings;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
+
 /** Whether the slot is usable, and the connector's role may read it. */
 final class SlotChecks {
 

@@ -6,6 +6,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+
 /**
  * What the brokers report. A number is 0, and a topic or setting is absent, when the login may not read it.
  *

@@ -2,6 +2,7 @@ package io.outboxcdc.admin.model;
 
 import java.util.List;
 import java.util.stream.Stream;
+
 /** What a router uses a column for. */
 public enum ColumnRole {
     ID("table.field.event.id", "id", ""),

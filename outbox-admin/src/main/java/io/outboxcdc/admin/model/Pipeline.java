@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+
 /**
  * A pipeline, derived from its connector's configuration with the defaults and rules of Debezium and the routers. A name is
  * empty when a config provider supplies it.

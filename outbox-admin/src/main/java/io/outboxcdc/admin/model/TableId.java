@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.model;
 
 import io.outboxcdc.sql.TableName;
+
 /** A table's schema and name exactly as the catalog stores them. */
 public record TableId(String schema, String name) {
 

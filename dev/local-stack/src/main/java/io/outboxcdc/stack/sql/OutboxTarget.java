@@ -7,6 +7,7 @@ import io.outboxcdc.admin.model.TableId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
+
 /**
  * The objects that a connector is about to use, so that they can be checked.
  *
