@@ -1,5 +1,7 @@
 package io.outboxcdc.client.ledger;
 
+import java.util.stream.Collectors;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +32,9 @@ class SpillingSortTest {
             List<Sighting> again = new ArrayList<>();
             sort.sorted().forEachRemaining(again::add);
 
-            assertThat(once).isSortedAccordingTo(Sighting.ORDER).containsExactlyInAnyOrderElementsOf(items);
+            assertThat(once).isSortedAccordingTo(Sighting.ORDER);
+// Counted, because AssertJ compares unordered lists in quadratic time.
+assertThat(counts(once)).isEqualTo(counts(items));
             assertThat(again).isEqualTo(once);
         }
     }
@@ -53,6 +57,10 @@ class SpillingSortTest {
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageContaining(missing.toString());
     }
+
+private static Map<Sighting, Long> counts(List<Sighting> items) {
+return items.stream().collect(Collectors.groupingBy(item -> item, Collectors.counting()));
+}
 
     private static SpillingSort<Sighting> sort(Path folder, int inMemory) {
         return new SpillingSort<>(RecordForms.SIGHTING, Sighting.ORDER, folder, inMemory);
