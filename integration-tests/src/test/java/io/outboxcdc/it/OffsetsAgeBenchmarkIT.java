@@ -44,6 +44,7 @@ class OffsetsAgeBenchmarkIT {
     private static final long IDLE = Long.getLong("offsets.idle", 2_000_000);
     private static final long TOTAL = Long.getLong("offsets.total", 20_000_000);
     private static final Duration WINDOW = Duration.ofSeconds(Long.getLong("offsets.seconds", 20));
+    private static final int WARM_UP_WINDOWS = 3;
     private static final Duration AT_MOST = Duration.ofMinutes(5);
     private static final String TOPIC = "outbox-connect-offsets";
     private static final long COMPACTED_BYTES = 5 << 20;
@@ -114,19 +115,25 @@ class OffsetsAgeBenchmarkIT {
                         stack.connectUrl()));
         ProcessHandle worker = ProcessHandle.of(stack.connectProcess().pid()).orElseThrow();
         try (MonitorProcess monitor = MonitorProcess.start(settings, folder.resolve("monitor.log"))) {
-            // A monitor that has just started reads the offset twice.
-            Thread.sleep(WINDOW.toMillis());
-            Duration before = worker.info().totalCpuDuration().orElseThrow();
-            Thread.sleep(WINDOW.toMillis());
-            Duration used = worker.info().totalCpuDuration().orElseThrow().minus(before);
+// A monitor that has just started reads the offset until it has seen the slot follow it.
+for (int window = 1; window <= WARM_UP_WINDOWS; window++) {
+System.out.printf("Warm-up %d: %.1f %% of a core%n", window, cores(worker, WINDOW) * 100);
+}
+double cores = cores(worker, WINDOW.multipliedBy(2));
             try (InputStream status =
                     monitor.url().resolve("/api/status").toURL().openStream()) {
                 assertThat(new ObjectMapper().readTree(status).findValuesAsText("state"))
                         .contains("OK");
             }
-            return (double) used.toMillis() / WINDOW.toMillis();
+            return cores;
         }
     }
+
+private static double cores(ProcessHandle worker, Duration window) throws InterruptedException {
+Duration before = worker.info().totalCpuDuration().orElseThrow();
+Thread.sleep(window.toMillis());
+return (double) worker.info().totalCpuDuration().orElseThrow().minus(before).toMillis() / window.toMillis();
+}
 
     private static long medianRestartMillis(LocalStack stack) {
         return Stream.generate(() -> restartMillis(stack))
