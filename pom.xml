@@ -731,6 +731,9 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
+          <configuration>
+            <excludedGroups>${it.excluded.groups}</excludedGroups>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>

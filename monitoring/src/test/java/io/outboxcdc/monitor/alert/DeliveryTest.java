@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
+import org.junit.jupiter.api.Tag;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
@@ -216,6 +217,7 @@ class DeliveryTest {
 
     /** Frozen between the headers of its answer and the end: the monitor would take no sample any more. */
     @Test
+    @Tag("ci")
     void aReceiverThatDoesNotEndItsAnswerIsGivenUp() {
         endless = true;
 

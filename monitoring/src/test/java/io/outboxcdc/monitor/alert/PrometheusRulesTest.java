@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
+import org.junit.jupiter.api.Tag;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.monitor.metric.Metric;
 import org.junit.jupiter.api.Test;
@@ -101,6 +102,7 @@ class PrometheusRulesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("ci")
     void promtoolFindsTheRulesGoodAndItsTestsPass(Rules rules) throws Exception {
         assumePromtool();
 
