@@ -76,7 +76,7 @@ class StackArgumentsTest {
                         "--until: '+999999999-01-01T00:00:00Z' is not within the years 1 to 9999",
                         "--until",
                         "+999999999-01-01T00:00:00Z"),
-                verify("--order-by: 'payload:v' is no source", "--order-by", "payload:v"),
+                verify("--order-by: 'payload:v' is not a valid", "--order-by", "payload:v"),
                 verify("--topics: '[' is not a regular expression", "--topics", "["),
                 verify("--kafka-config: the file no.file cannot be read", "--kafka-config", "no.file"),
                 verify("--json is no.folder/verify.json", "--json", "no.folder/verify.json"),

@@ -148,7 +148,8 @@ class MonitorActionsIT {
 
             // The connector stops before the monitor has its answer.
             await().atMost(SOON).until(() -> metric(monitor, "actions_total{action=\"stop\",outcome=\"done\"}") == 1);
-            assertThat(monitor.log()).contains("Done: stop connector main/outbox, so that it makes no new slot");
+            assertThat(monitor.log())
+                    .contains("Done: stop connector main/outbox, so that it does not create a new slot");
             assertThat(watched.one("SELECT count(*) FROM pg_replication_slots")).isEqualTo("0");
         } finally {
             watched.execute("ALTER ROLE outbox_cdc LOGIN");
@@ -169,7 +170,7 @@ class MonitorActionsIT {
 
             await().atMost(SOON).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
                 watched.outbox().writeElsewhere();
-                assertThat(monitor.log()).contains("since it says RUNNING and does not read, and time is short");
+                assertThat(monitor.log()).contains("since it reports RUNNING but is not reading, and time is short");
             });
 
             await().atMost(SOON).until(() -> hasConfirmed(written));

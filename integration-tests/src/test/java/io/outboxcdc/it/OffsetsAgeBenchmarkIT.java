@@ -115,11 +115,11 @@ class OffsetsAgeBenchmarkIT {
                         stack.connectUrl()));
         ProcessHandle worker = ProcessHandle.of(stack.connectProcess().pid()).orElseThrow();
         try (MonitorProcess monitor = MonitorProcess.start(settings, folder.resolve("monitor.log"))) {
-// A monitor that has just started reads the offset until it has seen the slot follow it.
-for (int window = 1; window <= WARM_UP_WINDOWS; window++) {
-System.out.printf("Warm-up %d: %.1f %% of a core%n", window, cores(worker, WINDOW) * 100);
-}
-double cores = cores(worker, WINDOW.multipliedBy(2));
+            // A monitor that has just started reads the offset until it has seen the slot follow it.
+            for (int window = 1; window <= WARM_UP_WINDOWS; window++) {
+                System.out.printf("Warm-up %d: %.1f %% of a core%n", window, cores(worker, WINDOW) * 100);
+            }
+            double cores = cores(worker, WINDOW.multipliedBy(2));
             try (InputStream status =
                     monitor.url().resolve("/api/status").toURL().openStream()) {
                 assertThat(new ObjectMapper().readTree(status).findValuesAsText("state"))
@@ -129,11 +129,16 @@ double cores = cores(worker, WINDOW.multipliedBy(2));
         }
     }
 
-private static double cores(ProcessHandle worker, Duration window) throws InterruptedException {
-Duration before = worker.info().totalCpuDuration().orElseThrow();
-Thread.sleep(window.toMillis());
-return (double) worker.info().totalCpuDuration().orElseThrow().minus(before).toMillis() / window.toMillis();
-}
+    private static double cores(ProcessHandle worker, Duration window) throws InterruptedException {
+        Duration before = worker.info().totalCpuDuration().orElseThrow();
+        Thread.sleep(window.toMillis());
+        return (double) worker.info()
+                        .totalCpuDuration()
+                        .orElseThrow()
+                        .minus(before)
+                        .toMillis()
+                / window.toMillis();
+    }
 
     private static long medianRestartMillis(LocalStack stack) {
         return Stream.generate(() -> restartMillis(stack))

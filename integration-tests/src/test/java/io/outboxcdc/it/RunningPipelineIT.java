@@ -123,7 +123,7 @@ class RunningPipelineIT {
         StackProcess postgres = pipeline.stack().postgresProcess().orElseThrow();
         for (int restart = 1; restart <= 3; restart++) {
             postgres.kill();
-            demo.awaitErrors("is tried again", restart, SOON);
+            demo.awaitErrors("Retrying an order", restart, SOON);
             postgres.start();
             demo.awaitErrors("takes orders again", restart, SOON);
         }
@@ -137,7 +137,7 @@ class RunningPipelineIT {
         long before = rows();
         Outboxctl demo = writeWithoutEnd();
 
-        leaveCommitsUnanswered(() -> demo.awaitError("is tried again", SOON));
+        leaveCommitsUnanswered(() -> demo.awaitError("Retrying an order", SOON));
 
         endsCleanAfterTheOutage(demo, before);
     }

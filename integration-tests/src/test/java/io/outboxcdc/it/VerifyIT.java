@@ -154,7 +154,7 @@ class VerifyIT extends VerifiedPipeline {
         VerifyRun run = verify("--aggregate-type", "retried");
 
         run.assertClean();
-        assertThat(run.process().output()).containsPattern("dead letters sent again +1\\b");
+        assertThat(run.process().output()).containsPattern("dead letters redriven +1\\b");
     }
 
     @Test

@@ -157,7 +157,7 @@ public final class OrderWriters implements AutoCloseable {
     private void tell(Throwable failure) {
         if (!stopped && failing.compareAndSet(false, true)) {
             outages.told()
-                    .accept("An order was not written and is tried again: "
+                    .accept("Retrying an order that was not written: "
                             + String.valueOf(failure.getMessage())
                                     .lines()
                                     .findFirst()

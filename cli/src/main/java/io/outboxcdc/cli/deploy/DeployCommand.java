@@ -99,7 +99,7 @@ public final class DeployCommand implements Callable<Integer> {
             tell(
                     wanted,
                     Deployment.reviewAlone(wanted),
-                    "the file alone was looked at; with --connect-url the worker is asked too");
+                    "only the file was checked; pass --connect-url to check the worker too");
             return 0;
         }
         awaitParts(wanted.database());

@@ -41,7 +41,7 @@ final class OffsetReview {
                     "OFFSET_AHEAD",
                     "connector " + connector,
                     keeps + ", and the server's WAL ends at " + end
-                            + ": the connector would run and deliver nothing until the server has come there",
+                            + ": the connector would run and deliver nothing until the WAL reaches that offset",
                     "Find out whether this is the right server, restored or failed over. If it is, " + forget + "."));
         }
         if (situation.slot().isEmpty()) {
@@ -52,15 +52,15 @@ final class OffsetReview {
             return List.of(Finding.error(
                     "OFFSET_WITHOUT_SLOT",
                     "connector " + connector,
-                    keeps + ", and slot " + slot + " is not there: what was committed since then is in no slot",
-                    "Make the slot anew and send again what is missing: " + RECOVER + "."));
+                    keeps + ", and slot " + slot + " does not exist: events committed since then will not stream",
+                    "Run outboxctl slot recover: " + RECOVER + "."));
         }
         if (isUnread(situation)
                 && offset.get().isAfter(situation.server().registered().orElseThrow())) {
             return List.of(Finding.error(
                     "OFFSET_OF_ANOTHER_SLOT",
                     "connector " + connector,
-                    keeps + ", and nobody has read slot " + slot + " since it was registered at "
+                    keeps + ", but no client has read slot " + slot + " since it was registered at "
                             + situation.server().registered().get()
                             + ": the offset comes from another slot or server, and what was committed in between would never be"
                             + " delivered",
@@ -72,8 +72,8 @@ final class OffsetReview {
                         "connector " + connector,
                         keeps + ", and slot " + slot + " has confirmed " + gap.slot() + ": " + Words.bytes(gap.bytes())
                                 + " of WAL in between would never be delivered",
-                        "Stop the connector, " + forget + ", and send the rows again that were committed in between ("
-                                + RECOVER + ")."))
+                        "Stop the connector, " + forget + ", and replay the gap with outboxctl slot recover (" + RECOVER
+                                + ")."))
                 .stream()
                 .toList();
     }
@@ -90,9 +90,9 @@ final class OffsetReview {
                 "Kafka Connect has stored offset " + offset + " of " + time.truncatedTo(ChronoUnit.SECONDS)
                         + " for connector " + connector + ", and transactions before that position were committed"
                         + " later, " + late
-                        + " at least: the server was restored, or somebody has set the offset forward, and their events would never be delivered",
+                        + " at least: the server was restored, or the offset was moved forward, and their events would never be delivered",
                 "In that case " + forget(connector)
-                        + ". It then goes on where the slot stands. Run outboxctl verify afterwards.");
+                        + ". The connector then resumes at the slot's position. Run outboxctl verify afterwards.");
     }
 
     private static String forget(String connector) {

@@ -48,7 +48,7 @@ public sealed interface OrderSource {
         String column = colon < 0 ? text : text.substring(0, colon);
         if (column.isBlank() || (colon >= 0 && !text.startsWith("/", colon + 1))) {
             throw new IllegalArgumentException("'" + text
-                    + "' is no source of the order. Give none, commit-time, a column, or a column and a JSON pointer such"
+                    + "' is not a valid ordering. Use none, commit-time, a column, or a column and a JSON pointer such"
                     + " as payload:/version.");
         }
         return colon < 0 ? new Column(column) : new Member(column, path(text.substring(colon + 2)));

@@ -52,7 +52,7 @@ public final class Report implements FindingSink {
                 out.println("    (the first " + SHOWN + "; --json lists all)");
             }
         }
-        line(out, "dead letters sent again", result.tally().sentAgain());
+        line(out, "dead letters redriven", result.tally().sentAgain());
         out.printf(
                 Locale.ROOT, "%-24s %12s%n", "order judged by", result.order().text());
         result.notes().forEach(note -> out.println("note: " + TerminalText.line(note)));

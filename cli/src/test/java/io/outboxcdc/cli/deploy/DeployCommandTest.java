@@ -29,7 +29,7 @@ class DeployCommandTest {
     @Test
     void aFileAloneIsInOrderRefusedOrAccepted() throws IOException {
         assertThat(deploy(SHIPPED, "--dry-run")).isZero();
-        assertThat(out.toString()).contains("the file alone was looked at");
+        assertThat(out.toString()).contains("only the file was checked");
 
         Path tolerant = Files.writeString(
                 folder.resolve("tolerant.json"),

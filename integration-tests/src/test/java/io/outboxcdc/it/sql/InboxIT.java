@@ -172,7 +172,7 @@ class InboxIT extends InboxFixture {
                         effect.apply(connection);
                     }))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("to give up, throw");
+                    .hasMessageContaining("Throw to roll back");
         }
         assertThat(claims()).isEmpty();
 

@@ -156,7 +156,8 @@ public final class Actions {
                 boolean done = perform(
                         "restart",
                         "start connector " + connector + " again, try " + plan.tries()
-                                + ", since it says RUNNING and does not read" + (urgent ? ", and time is short" : ""),
+                                + ", since it reports RUNNING but is not reading"
+                                + (urgent ? ", and time is short" : ""),
                         () -> sources.restart(connector.cluster(), connector.name()));
                 // Where one start did not help, the next would only undo what the reader has got done since.
                 plan = done ? plan.restartedFor(standstill) : plan;
@@ -242,8 +243,8 @@ public final class Actions {
         }
         perform(
                 "stop",
-                "stop connector " + connector + ", so that it makes no new slot: slot " + expected.slot() + " is "
-                        + state,
+                "stop connector " + connector + ", so that it does not create a new slot: slot " + expected.slot()
+                        + " is " + state,
                 () -> sources.stop(connector.cluster(), connector.name()));
     }
 

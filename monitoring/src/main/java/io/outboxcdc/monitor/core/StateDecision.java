@@ -20,7 +20,7 @@ public final class StateDecision {
     private static final double DEFAULT_SENDER_TIMEOUT_SECONDS = 60;
 
     private static final double MILLIS = 1000;
-    private static final String RAISE_THE_LIMIT = "Raise max_slot_wal_keep_size now if the disk has room";
+    private static final String RAISE_THE_LIMIT = "Raise max_slot_wal_keep_size now if the disk has space";
 
     private final Thresholds thresholds;
     private final List<BiFunction<Observation, Found, Optional<StateFinding>>> questions = new ArrayList<>();

@@ -108,7 +108,7 @@ public final class KafkaReader implements AutoCloseable {
     private void tell(String failure) {
         failures++;
         if (failures > 1 && !failure.equals(told)) {
-            LOG.warn("Heartbeats and dead letters are not seen. {}", failure);
+            LOG.warn("Cannot read heartbeats and dead letters. {}", failure);
             told = failure;
         }
     }

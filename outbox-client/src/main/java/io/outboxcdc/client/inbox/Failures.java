@@ -66,7 +66,7 @@ final class Failures {
     static void logTrouble(String consumer, long delayMillis, Exception trouble) {
         LOG.log(
                 Level.WARNING,
-                "Consumer {0}: the database does not serve it; it tries again in {1} ms. {2}{3}",
+                "Consumer {0}: the database is unavailable; retrying in {1} ms. {2}{3}",
                 consumer,
                 Long.toString(delayMillis),
                 firstLine(trouble),

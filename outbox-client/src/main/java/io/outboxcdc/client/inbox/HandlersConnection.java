@@ -73,7 +73,7 @@ final class HandlersConnection {
 
     private static IllegalStateException refusal(String what) {
         return new IllegalStateException("A handler " + what + ". The transaction"
-                + " is the inbox's, which commits the effect together with the claim: to give up, throw.");
+                + " is not allowed: the inbox commits the effect together with the claim. Throw to roll back.");
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {

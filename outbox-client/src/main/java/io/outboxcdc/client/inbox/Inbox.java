@@ -57,8 +57,7 @@ public final class Inbox {
     /** The same for an inbox table other than {@code public.inbox}. */
     public static Inbox of(String consumer, TableName table) {
         if (consumer.isBlank()) {
-            throw new IllegalArgumentException(
-                    "The consumer has no name. Give it one that stays, such as its group id.");
+            throw new IllegalArgumentException("The consumer has no name. Use a stable one, such as its group id.");
         }
         return new Inbox(consumer, table);
     }

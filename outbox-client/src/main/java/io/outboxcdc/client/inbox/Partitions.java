@@ -72,7 +72,8 @@ final class Partitions {
         } catch (InterruptException e) {
             throw e;
         } catch (KafkaException e) {
-            Failures.logKafka(consumer, "offsets were not committed, so records will come again as repeats", e);
+            Failures.logKafka(
+                    consumer, "offsets were not committed, so records will be redelivered and deduplicated", e);
         }
     }
 }

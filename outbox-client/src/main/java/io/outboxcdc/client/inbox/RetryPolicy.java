@@ -12,7 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * @param firstDelay before the second attempt; doubled before each further one, and up to a quarter more at random
  * @param maxDelay the longest delay
  * @param maxAttempts after how many attempts it is over; empty: never
- * @param deadLetterTopic where a message goes when it is over, and its key goes on without it; empty: it is parked, and its
+ * @param deadLetterTopic where a message goes when it is over, and its key continues without it; empty: it is parked, and its
  *     key waits for a person
  */
 public record RetryPolicy(
@@ -33,7 +33,7 @@ public record RetryPolicy(
                     "There are " + maxAttempts.getAsInt() + " attempts; there must be one at least.");
         }
         if (deadLetterTopic.isPresent() && maxAttempts.isEmpty()) {
-            throw new IllegalArgumentException("A dead-letter topic is given, and attempts never end. Say how many.");
+            throw new IllegalArgumentException("A dead-letter topic needs a maximum number of attempts.");
         }
     }
 
@@ -78,7 +78,7 @@ public record RetryPolicy(
         }
         return parks(attempts)
                 ? "it is parked, and its key waits for outboxctl inbox retry or discard"
-                : "its key waits, others go on";
+                : "its key waits, other keys continue";
     }
 
     /** At random, so that what failed together does not come back together. A dead letter has nothing to wait for. */

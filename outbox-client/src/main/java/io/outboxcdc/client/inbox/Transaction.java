@@ -102,7 +102,8 @@ final class Transaction implements AutoCloseable {
             spoilt = !execute(ALLOW_COMMIT).equals(session);
         } catch (SQLException e) {
             if (INVALID_CURSOR_NAME.equals(e.getSQLState())) {
-                throw new SQLException("A handler has ended the transaction, which is the inbox's, by SQL.", e);
+                throw new SQLException(
+                        "A handler has ended the transaction with SQL. Only the inbox may commit or roll back.", e);
             }
             throw e;
         }

@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * The outbox as the application sees it: an event is appended in the transaction of the change that it tells of. Either
+ * The outbox as the application sees it: an event is appended in the transaction of the change that it describes. Either
  * both are committed or neither, whatever fails; the pipeline does the rest.
  *
  * <p>A batch is one JDBC batch, which {@code reWriteBatchedInserts=true} of the PostgreSQL driver makes one statement.

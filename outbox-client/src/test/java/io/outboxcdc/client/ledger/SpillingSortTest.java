@@ -1,7 +1,5 @@
 package io.outboxcdc.client.ledger;
 
-import java.util.stream.Collectors;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -11,8 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,8 +33,8 @@ class SpillingSortTest {
             sort.sorted().forEachRemaining(again::add);
 
             assertThat(once).isSortedAccordingTo(Sighting.ORDER);
-// Counted, because AssertJ compares unordered lists in quadratic time.
-assertThat(counts(once)).isEqualTo(counts(items));
+            // Counted, because AssertJ compares unordered lists in quadratic time.
+            assertThat(counts(once)).isEqualTo(counts(items));
             assertThat(again).isEqualTo(once);
         }
     }
@@ -58,9 +58,9 @@ assertThat(counts(once)).isEqualTo(counts(items));
                 .hasMessageContaining(missing.toString());
     }
 
-private static Map<Sighting, Long> counts(List<Sighting> items) {
-return items.stream().collect(Collectors.groupingBy(item -> item, Collectors.counting()));
-}
+    private static Map<Sighting, Long> counts(List<Sighting> items) {
+        return items.stream().collect(Collectors.groupingBy(item -> item, Collectors.counting()));
+    }
 
     private static SpillingSort<Sighting> sort(Path folder, int inMemory) {
         return new SpillingSort<>(RecordForms.SIGHTING, Sighting.ORDER, folder, inMemory);
