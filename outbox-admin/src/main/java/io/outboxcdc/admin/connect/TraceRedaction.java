@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.connect;
 
+import java.util.stream.Collectors;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 final class TraceRedaction {
 
     private static final String CAUSE = "Caused by: ";
+    private static final String ROUTER_OPTIONS = "org.apache.kafka.common.config.ConfigException: OutboxRouter cannot start";
     private static final int LONGEST = 640;
 
     /** Debezium writes out all that it knows of a position, in front of what is wrong with it. */
@@ -52,8 +54,14 @@ final class TraceRedaction {
                         trace.lines()
                                 .filter(line -> line.startsWith(CAUSE))
                                 .map(line -> line.substring(CAUSE.length())))
-                .map(line -> shown(line.strip()))
+                .map(line -> shown(line.strip()) + (line.startsWith(ROUTER_OPTIONS) ? wrongOptions(trace) : ""))
                 .toList();
+    }
+
+    /** The router lists them below its message. Further lines of other exceptions may quote a row, and are dropped. */
+    private static String wrongOptions(String trace) {
+        return trace.lines().dropWhile(line -> !line.contains(ROUTER_OPTIONS)).skip(1).takeWhile(line -> line.startsWith("- "))
+            .map(line -> " " + withoutSecrets(line)).collect(Collectors.joining());
     }
 
     static String withoutSecrets(String text) {
