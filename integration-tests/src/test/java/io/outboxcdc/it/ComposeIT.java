@@ -238,6 +238,8 @@ class ComposeIT {
                     .map(MatchResult::group)
                     // Only an outbox that a relay publishes has them; this one has a connector.
                     .filter(metric -> !metric.startsWith("outbox_slot_relay_"))
+                    // It has a series only while there is a dead letter; ConnectMetricsIT covers that.
+                    .filter(metric -> !metric.endsWith("_unresolved_by_reason"))
                     .forEach(metrics::add);
         }
         return metrics;

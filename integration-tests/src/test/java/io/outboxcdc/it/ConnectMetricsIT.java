@@ -64,6 +64,7 @@ class ConnectMetricsIT {
         }
         watched.outbox().insert(OutboxRow.of("invoice"));
         watched.outbox().insert(OutboxRow.of("invoice"));
+        watched.outbox().insertUnchecked(OutboxRow.of("no/topic"));
         watched.commitFirst(GROUP, "outbox.event.invoice");
     }
 
@@ -107,8 +108,6 @@ class ConnectMetricsIT {
 
     @Test
     void whatHappensToARowIsCountedUnderTheConnectorsName() throws Exception {
-        watched.outbox().insertUnchecked(OutboxRow.of("no/topic"));
-
         await().atMost(SOON)
                 .untilAsserted(
                         () -> assertThat(watched.text(exporter))

@@ -221,6 +221,9 @@ class RelayIT {
                 "outbox.event.timeless", outbox.insert(OutboxRow.of("timeless").key("t")), SOON);
 
         assertThat(topics.idsOf("outbox.event.timeless")).hasSize(3);
+        // Retention never reaches a row from the future, and another test expects it to empty the table.
+        stack.stopRelays();
+        outbox.execute("DELETE FROM outbox WHERE created_at > now()");
     }
 
     /** What would break: the client waits for the topic for ever, and with it every event of the shard. */

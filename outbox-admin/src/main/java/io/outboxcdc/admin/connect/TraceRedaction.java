@@ -1,8 +1,8 @@
 package io.outboxcdc.admin.connect;
 
-import java.util.stream.Collectors;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 final class TraceRedaction {
 
     private static final String CAUSE = "Caused by: ";
-    private static final String ROUTER_OPTIONS = "org.apache.kafka.common.config.ConfigException: OutboxRouter cannot start";
+    private static final String ROUTER_OPTIONS =
+            "org.apache.kafka.common.config.ConfigException: OutboxRouter cannot start";
     private static final int LONGEST = 640;
 
     /** Debezium writes out all that it knows of a position, in front of what is wrong with it. */
@@ -60,8 +61,12 @@ final class TraceRedaction {
 
     /** The router lists them below its message. Further lines of other exceptions may quote a row, and are dropped. */
     private static String wrongOptions(String trace) {
-        return trace.lines().dropWhile(line -> !line.contains(ROUTER_OPTIONS)).skip(1).takeWhile(line -> line.startsWith("- "))
-            .map(line -> " " + withoutSecrets(line)).collect(Collectors.joining());
+        return trace.lines()
+                .dropWhile(line -> !line.contains(ROUTER_OPTIONS))
+                .skip(1)
+                .takeWhile(line -> line.startsWith("- "))
+                .map(line -> " " + withoutSecrets(line))
+                .collect(Collectors.joining());
     }
 
     static String withoutSecrets(String text) {
