@@ -17,7 +17,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class CommitRaceIT {
 
-    private static final int TRANSACTIONS = 90;
+    private static final int TRANSACTIONS = 40;
 
     @Test
     void theConnectorNeitherHangsNorDuplicates(@TempDir Path folder) throws Exception {

@@ -21,6 +21,7 @@ final class OffsetCache {
 
     private static final long STREAMING_NANOS = Duration.ofMinutes(5).toNanos();
     private static final long STANDSTILL_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long SLOW_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long LONGEST_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
 
     /** Otherwise, the pause after a request is this multiple of its duration. */
@@ -58,7 +59,8 @@ final class OffsetCache {
         slotFollowsOffset = last != null
                 && context.hasSameReader(last.context)
                 && answer.coversSlot()
-                && Gap.between(context.slot.confirmed(), last.offset).isPresent();
+                && !context.slot.equals(last.context.slot)
+                && !offset.equals(last.offset);
         // A single slow answer may have waited for Kafka to come back.
         costNanos = last == null ? 0 : Math.min(tookNanos, last.tookNanos);
         last = answer;
@@ -86,8 +88,8 @@ final class OffsetCache {
         if (slotFollowsOffset && now.isStreaming() && nanos - movedNanos < STANDSTILL_NANOS) {
             return STREAMING_NANOS;
         }
-        // A stopped connector's offset can be altered without any other sign.
-        int factor = now.connector.state().equals("STOPPED") ? 1 : PAUSE_FACTOR;
-        return Math.min(factor * costNanos, LONGEST_PAUSE_NANOS);
+        // A stopped connector's offset can be altered without any other sign, so only slow requests are spaced out.
+        long cost = now.connector.state().equals("STOPPED") ? Math.max(0, costNanos - SLOW_NANOS) : costNanos;
+        return Math.min(PAUSE_FACTOR * cost, LONGEST_PAUSE_NANOS);
     }
 }

@@ -46,6 +46,23 @@ class OffsetCacheTest {
     }
 
     @Test
+    void twoRequestsSufficeWhenTheSlotTrailsTheOffset() {
+        for (int lsn = 1; lsn < 200; lsn++) {
+            assertThat(sample("RUNNING", 1, lsn, lsn + 3L)).isEmpty();
+        }
+
+        assertThat(requests).isEqualTo(2);
+    }
+
+    @Test
+    void anOffsetAlteredWhileStoppedShowsAtOnce() {
+        stream(60);
+        assertThat(sample("STOPPED", null, 60, 60)).isEmpty();
+
+        assertThat(sample("STOPPED", null, 60, 30)).isPresent();
+    }
+
+    @Test
     void anInactiveSlotThatMovesShowsItsGapAtOnce() {
         stream(60);
         assertThat(sample("RUNNING", null, 60, 60)).isEmpty();
