@@ -79,7 +79,7 @@ final class SlotDetails {
             sentences.add(
                     "The slot may have skipped events, and retention is suspended. Run outboxctl verify, and replay lost"
                             + " events with outboxctl slot recreate "
-                            + slot.expected().slot() + " --send-again-since TIME."
+                            + slot.expected().slot() + " --replay-since TIME."
                             + " If none is missing: UPDATE outbox_slot SET owes_events = false WHERE slot_name = '"
                             + slot.expected().slot() + "'.");
         }

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.monitor.core.ExpectedSlot;
 import io.outboxcdc.monitor.core.Observation;
@@ -411,7 +412,17 @@ class SlotReadingIT extends EachPostgresVersion {
         }
     }
 
-    private ServerFacts read() {
+    @Test void aRunningRecoveryIsSeenByItsLock() throws Exception {
+try (Connection recovery = database.connect()) {
+Sql.lockSession(recovery, "slot recover other");
+assertThat(read().registered().values()).singleElement().matches(slot -> !slot.recovering());
+
+Sql.lockSession(recovery, "slot recover outbox");
+assertThat(read().registered().values()).singleElement().matches(ServerFacts.Registration::recovering);
+}
+}
+
+private ServerFacts read() {
         Reading<ServerFacts> reading = reader.read();
         assertThat(reading.reason()).isEmpty();
         return reading.value().orElseThrow();

@@ -27,7 +27,7 @@ public record Debt(Lsn registered, Optional<Lsn> movedTo) {
         return registration(sample).filter(Registration::owesEvents).isPresent();
     }
 
-    private static Optional<Registration> registration(Observation sample) {
+    static Optional<Registration> registration(Observation sample) {
         return sample.server()
                 .value()
                 .filter(server -> !server.inRecovery())
@@ -45,7 +45,7 @@ public record Debt(Lsn registered, Optional<Lsn> movedTo) {
         if (gone || skips || publishedAnew || isUnpublished(sample)) {
             return Optional.of(new Debt(registered, Optional.empty()));
         }
-        // A gap is told until the connector stores an offset again, also when the events were sent again before.
+        // A stale offset still shows a gap after the events were replayed.
         return mismatch.gap()
                 .filter(gap -> gap.slot().isAfter(registered))
                 .map(gap -> new Debt(registered, gap.madeAnew() ? Optional.empty() : Optional.of(gap.slot())));

@@ -153,10 +153,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
     }
 
     /** A recovery registers the slot at the position where its replay begins. */
-    private static boolean isReplayed(Observation sample, Gap gap) {
-        return sample.server()
-                .value()
-                .map(server -> server.registered().get(sample.expected().slot()))
+    private static boolean isReplayed(Observation sample, Gap gap) { return Debt.registration(sample)
                 .filter(registration ->
                         !registration.owesEvents() && !gap.slot().isAfter(registration.position()))
                 .isPresent();

@@ -62,7 +62,7 @@ public record PublicationFacts(Pipeline pipeline, Catalog catalog, Set<String> a
                 + critical().limit(SHOWN).map(Finding::fix).distinct().collect(Collectors.joining(" "))
                 + " If the shipped scripts created the publication, reapply 30_publication.sql."
                 + " If outboxctl verify reports missing events, delete the connector's offsets and replay them with"
-                + " outboxctl slot recreate --send-again-since. Then start the connector."
+                + " outboxctl slot recreate --replay-since. Then start the connector."
                 + " Never drop a publication that a slot reads.";
     }
 

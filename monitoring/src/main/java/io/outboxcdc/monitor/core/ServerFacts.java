@@ -55,8 +55,9 @@ public record ServerFacts(
      * @param position where the slot stood
      * @param at by the server's clock
      * @param owesEvents whether events have to be sent again; upkeep removes none until then
+     * @param recovering whether {@code outboxctl slot recover} is running for the slot
      */
-    public record Registration(Lsn position, Instant at, boolean owesEvents) {}
+    public record Registration(Lsn position, Instant at, boolean owesEvents, boolean recovering) {}
 
     /**
      * The WAL on disk.

@@ -138,8 +138,7 @@ public final class StateDecision {
 
     private static Optional<StateFinding> hasOffsetGap(Observation sample) {
         boolean deleted = sample.isOffsetTold() && sample.storedOffset().isEmpty();
-        return sample.mismatch()
-                .gap()
+        return Gap.unattended(sample)
                 .map(gap -> gap.madeAnew()
                         ? madeAnew(sample, gap)
                         : deleted ? gapWithoutOffset(sample, gap) : gap(sample, gap));
@@ -181,7 +180,7 @@ public final class StateDecision {
     /** A slot that was moved or dropped says nothing of what was delivered before. */
     private static String sendAgain(Observation sample) {
         return "outboxctl slot recover does all of that in one step."
-                + " Without Connect's REST API, use outboxctl slot recreate --send-again-since TIME, where TIME is that of the last event known to be in"
+                + " Without Connect's REST API, use outboxctl slot recreate --replay-since TIME, where TIME is that of the last event known to be in"
                 + " Kafka minus your longest transaction"
                 + sample.memory()
                         .lastActive()

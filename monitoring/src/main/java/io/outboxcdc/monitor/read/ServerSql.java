@@ -25,9 +25,11 @@ final class ServerSql {
             WHERE n.nspname = ? AND c.relname = ? AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
             """;
 
-    /** By way of JSON, since the table of older scripts lacks the last column. */
+    /** By way of JSON, since the table of older scripts lacks owes_events. A running recovery holds the advisory lock. */
     static final String REGISTERED = """
-            SELECT slot_name::text, registered_lsn::text, registered_at, (to_jsonb(r) ->> 'owes_events')::boolean
+            SELECT slot_name::text, registered_lsn::text, registered_at, (to_jsonb(r) ->> 'owes_events')::boolean,
+                EXISTS (SELECT FROM pg_locks WHERE locktype = 'advisory' AND granted
+                    AND (classid::bigint << 32 | objid::bigint) = hashtextextended('outboxctl slot recover ' || slot_name, 0))
             FROM public.outbox_slot r WHERE slot_name = ?""";
 
     /** A commit must not wait for a standby, which may be the very fault. */

@@ -156,7 +156,7 @@ final class SlotTrack {
                 behind,
                 slot.map(SlotFacts::heldBeforeConfirmBytes).orElse(0L),
                 sample.lag(),
-                sample.mismatch().gap().map(Gap::bytes).orElse(0L),
+                Gap.unattended(sample).map(Gap::bytes).orElse(0L),
                 sample.mismatch().ahead().map(Mismatch.Ahead::bytes).orElse(0L),
                 growth,
                 slot.map(found -> Forecast.of(found, facts, growth, server.growth()))

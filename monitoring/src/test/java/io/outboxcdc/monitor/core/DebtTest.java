@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.core;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,7 +54,15 @@ class DebtTest {
                         registered().offsetAgainstHead(GAP).connector("STOPPED", "UNASSIGNED")));
     }
 
-    private static SampleBuilder moved() {
+    @Test void aGapIsHeldBackOnlyWhileARecoveryRunsWithTheConnectorStopped() {
+SampleBuilder stopped = moved().connector("STOPPED", "UNASSIGNED");
+
+assertThat(Gap.unattended(stopped.recovering().build())).isEmpty();
+assertThat(Gap.unattended(stopped.owesEvents().build())).isPresent();
+assertThat(Gap.unattended(moved().recovering().build())).isPresent();
+}
+
+private static SampleBuilder moved() {
         return registered().offsetAgainstHead(-GAP);
     }
 

@@ -386,15 +386,19 @@ public final class SampleBuilder {
 
     /** The same, and when. */
     public SampleBuilder registered(long bytesAgo, Instant at) {
-        registered = Optional.of(new ServerFacts.Registration(new Lsn(head - bytesAgo), at, false));
+        registered = Optional.of(new ServerFacts.Registration(new Lsn(head - bytesAgo), at, false, false));
         return this;
     }
 
     /** The registration says that events have to be sent again. */
     public SampleBuilder owesEvents() {
-        registered = registered.map(known -> new ServerFacts.Registration(known.position(), known.at(), true));
-        return this;
-    }
+        registered = registered.map(known -> new ServerFacts.Registration(known.position(), known.at(), true, false)); return this; }
+
+/** A recovery is running. */
+public SampleBuilder recovering() {
+registered = registered.map(known -> new ServerFacts.Registration(known.position(), known.at(), true, true));
+return this;
+}
 
     /** The monitor's address leads to another server than before. */
     public SampleBuilder serverChange(String what) {

@@ -203,7 +203,7 @@ class StateDecisionTest {
     @ParameterizedTest
     @MethodSource("losses")
     void whereEventsAreMissingTheCommandThatSendsThemAgainIsNamed(SampleBuilder sample) {
-        assertThat(DECISION.of(sample.build()).next()).contains("outboxctl slot recreate --send-again-since");
+        assertThat(DECISION.of(sample.build()).next()).contains("outboxctl slot recreate --replay-since");
     }
 
     static Stream<SampleBuilder> losses() {
