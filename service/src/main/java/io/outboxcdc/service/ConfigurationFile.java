@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 public final class ConfigurationFile {
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:([^}]*)}");
+    private static final String UNSET_VARIABLE = " names the environment variable ";
 
     private final String name;
     private final Map<String, String> entries = new TreeMap<>();
@@ -106,6 +107,12 @@ public final class ConfigurationFile {
         entries.put(key, value);
     }
 
+    /** Discards the file's entry, so that the variables in it need not be set. */
+    void discard(String key) {
+        entries.remove(key);
+        problems.removeIf(problem -> problem.startsWith(key + UNSET_VARIABLE));
+    }
+
     /** Whether the option's value is written in the file as it is. */
     boolean isLiteral(String key) {
         return raw.getOrDefault(key, "").strip().equals(entries.get(key));
@@ -152,7 +159,7 @@ public final class ConfigurationFile {
         while (matcher.find()) {
             String found = environment.get(matcher.group(1));
             if (found == null) {
-                problem(key + " names the environment variable " + matcher.group(1) + ", which is not set");
+                problem(key + UNSET_VARIABLE + matcher.group(1) + ", which is not set");
             }
             matcher.appendReplacement(resolved, Matcher.quoteReplacement(found == null ? "" : found));
         }

@@ -55,8 +55,10 @@ public enum Endpoint {
      * gap in the file: left over in a shell, it would otherwise make a relay publish its events to the wrong broker.
      */
     public boolean applyTo(ConfigurationFile file, String key) {
-        Optional<String> value =
-                value(file.environment()).filter(found -> !file.has(key) || isOverridden(file.environment()));
+        if (isOverridden(file.environment())) {
+            file.discard(key);
+        }
+        Optional<String> value = value(file.environment()).filter(found -> !file.has(key));
         value.ifPresent(found -> file.set(key, found));
         return value.isPresent();
     }

@@ -58,4 +58,18 @@ class ConfigurationFileTest {
     private ConfigurationFile read(byte[] content) throws IOException, ConfigurationException {
         return ConfigurationFile.read(Files.write(folder.resolve("some.properties"), content), Map.of());
     }
+
+    @Test
+    void onlyAnOverrideExcusesAnUnsetVariable() throws ConfigurationException {
+        Map<String, String> entries = Map.of("url", "${env:UNSET}");
+        ConfigurationFile overridden = ConfigurationFile.of("file", entries, Map.of("OUTBOX_CONNECT_URL", "worker:1"));
+        ConfigurationFile leftOver = ConfigurationFile.of("file", entries, Map.of("CONNECT_URL", "worker:1"));
+
+        Endpoint.CONNECT_URL.applyTo(overridden, "url");
+        Endpoint.CONNECT_URL.applyTo(leftOver, "url");
+
+        overridden.throwIfWrong();
+        assertThat(overridden.entries()).containsEntry("url", "worker:1");
+        assertThatThrownBy(leftOver::throwIfWrong).hasMessageContaining("UNSET");
+    }
 }
