@@ -1,10 +1,14 @@
 package io.outboxcdc.cli;
 
+import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.Test;
 
 import java.io.BufferedWriter;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,5 +23,28 @@ class OutboxctlTest {
 
         assertThat(script.toString())
                 .contains("_picocli_outboxctl_slot_drop", "--accept-loss", "complete -F _complete_outboxctl");
+    }
+
+    @Test
+    void aCommandThatChangesDataDoesNotGuessTheConnectorsConfiguration() throws IOException {
+        HttpServer noConnectors = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        noConnectors.start();
+        String address = "127.0.0.1:" + noConnectors.getAddress().getPort();
+        Map<String, String> environment = Map.of(
+                "CONNECT_URL",
+                address,
+                "KAFKA_BOOTSTRAP_SERVERS",
+                address,
+                "JDBC_URL",
+                "postgres://shop@" + address + "/shop");
+        StringWriter text = new StringWriter();
+        try (PrintWriter out = new PrintWriter(text)) {
+            assertThat(Outboxctl.run(environment, out, out, "deadletters", "redrive", "--all", "--yes"))
+                    .isEqualTo(1);
+        } finally {
+            noConnectors.stop(0);
+        }
+
+        assertThat(text.toString()).contains("--connector-config").doesNotContain("warning");
     }
 }

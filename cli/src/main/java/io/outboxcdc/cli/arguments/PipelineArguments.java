@@ -65,6 +65,11 @@ public final class PipelineArguments {
             if (connector != null || connect.isGivenByFlag()) {
                 throw new CommandFailure(String.valueOf(e.getMessage()), e);
             }
+            // A command that asks for confirmation changes data, and must not guess its table.
+            if (line.getCommandSpec().findOption("--yes") != null) {
+                throw new CommandFailure(
+                        e.getMessage() + " To continue without Connect, pass --connector-config FILE.", e);
+            }
             // An exported CONNECT_URL must not break a command that is needed most while Connect is down.
             line.getErr().println("warning: assuming the shipped connector configuration. " + e.getMessage());
             return Optional.empty();

@@ -93,7 +93,7 @@ public final class Deployment {
                     "KAFKA_CONNECT",
                     "worker",
                     "the worker cannot check the settings: " + e.getMessage(),
-                    "Check the worker and --connect-url; --wait SECONDS waits for a worker that is starting."
+                    "Check the worker and --connect-url; --wait DURATION waits for a worker that is starting."
                             + " If it names a setting, correct that."));
             problems.addAll(ofSettings(wanted));
             return new Review(false, Optional.empty(), wanted.judge(problems), List.of());

@@ -71,7 +71,7 @@ final class SlotRecovery {
     int run(Optional<Instant> since, boolean acceptLoss, Confirmation confirmation)
             throws SQLException, InterruptedException {
         // The monitor recognizes a running recovery by this lock.
-Sql.lockSession(connection, "slot recover " + slot);
+        Sql.lockSession(connection, "slot recover " + slot);
         Situation found = database.read(Optional.of(connector.read()));
         report.found(address, found);
         output.put("slot", slot);
