@@ -41,12 +41,15 @@ public record Gap(Lsn slot, Lsn offset, boolean madeAnew) {
     }
 
     /** The gap to alert on. One that a running recovery is about to close is held back, and reappears if the recovery dies. */
-public static Optional<Gap> unattended(Observation sample) {
-boolean recovering = Mismatch.isStopped(sample) && Debt.registration(sample).filter(known -> known.owesEvents() && known.recovering()).isPresent();
-return recovering ? Optional.empty() : sample.mismatch().gap();
-}
+    public static Optional<Gap> unattended(Observation sample) {
+        boolean recovering = Mismatch.isStopped(sample)
+                && Debt.registration(sample)
+                        .filter(known -> known.owesEvents() && known.recovering())
+                        .isPresent();
+        return recovering ? Optional.empty() : sample.mismatch().gap();
+    }
 
-/** The WAL between the two. */
+    /** The WAL between the two. */
     public long bytes() {
         return slot.minus(offset);
     }

@@ -153,7 +153,8 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
     }
 
     /** A recovery registers the slot at the position where its replay begins. */
-    private static boolean isReplayed(Observation sample, Gap gap) { return Debt.registration(sample)
+    private static boolean isReplayed(Observation sample, Gap gap) {
+        return Debt.registration(sample)
                 .filter(registration ->
                         !registration.owesEvents() && !gap.slot().isAfter(registration.position()))
                 .isPresent();

@@ -110,7 +110,8 @@ final class ServerReading {
         return new Registration(
                 Lsn.parse(row.getString(2)),
                 row.getObject(3, OffsetDateTime.class).toInstant(),
-                row.getBoolean(4), row.getBoolean(5));
+                row.getBoolean(4),
+                row.getBoolean(5));
     }
 
     private Optional<Promotion> promotion(int timeline) throws SQLException {

@@ -85,7 +85,7 @@ record Overview(View view) {
             default ->
                 paused
                         ? "curl -X PUT \"${CONNECT_URL%/}" + ConnectClient.path(name.orElseThrow()) + "/resume\""
-                        : "outboxctl status" + connector;
+                        : "outboxctl doctor" + connector;
         };
     }
 

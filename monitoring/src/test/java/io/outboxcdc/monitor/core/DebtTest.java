@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.core;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -54,15 +54,16 @@ class DebtTest {
                         registered().offsetAgainstHead(GAP).connector("STOPPED", "UNASSIGNED")));
     }
 
-    @Test void aGapIsHeldBackOnlyWhileARecoveryRunsWithTheConnectorStopped() {
-SampleBuilder stopped = moved().connector("STOPPED", "UNASSIGNED");
+    @Test
+    void aGapIsHeldBackOnlyWhileARecoveryRunsWithTheConnectorStopped() {
+        SampleBuilder stopped = moved().connector("STOPPED", "UNASSIGNED");
 
-assertThat(Gap.unattended(stopped.recovering().build())).isEmpty();
-assertThat(Gap.unattended(stopped.owesEvents().build())).isPresent();
-assertThat(Gap.unattended(moved().recovering().build())).isPresent();
-}
+        assertThat(Gap.unattended(stopped.recovering().build())).isEmpty();
+        assertThat(Gap.unattended(stopped.owesEvents().build())).isPresent();
+        assertThat(Gap.unattended(moved().recovering().build())).isPresent();
+    }
 
-private static SampleBuilder moved() {
+    private static SampleBuilder moved() {
         return registered().offsetAgainstHead(-GAP);
     }
 

@@ -392,13 +392,15 @@ public final class SampleBuilder {
 
     /** The registration says that events have to be sent again. */
     public SampleBuilder owesEvents() {
-        registered = registered.map(known -> new ServerFacts.Registration(known.position(), known.at(), true, false)); return this; }
+        registered = registered.map(known -> new ServerFacts.Registration(known.position(), known.at(), true, false));
+        return this;
+    }
 
-/** A recovery is running. */
-public SampleBuilder recovering() {
-registered = registered.map(known -> new ServerFacts.Registration(known.position(), known.at(), true, true));
-return this;
-}
+    /** A recovery is running. */
+    public SampleBuilder recovering() {
+        registered = registered.map(known -> new ServerFacts.Registration(known.position(), known.at(), true, true));
+        return this;
+    }
 
     /** The monitor's address leads to another server than before. */
     public SampleBuilder serverChange(String what) {

@@ -30,6 +30,7 @@ final class TraceRedaction {
             "java.io.",
             "java.util.concurrent.",
             "java.lang.OutOfMemoryError",
+            "org.apache.kafka.connect.errors.ConnectException: Not authorized to ",
             "org.apache.kafka.connect.errors.ConnectException: Publication ",
             "org.apache.kafka.connect.errors.ConnectException: LSN flush ");
 
