@@ -23,6 +23,10 @@
       <destName>polling-relay</destName>
       <fileMode>0755</fileMode>
     </file>
+    <file>
+      <source>src/main/assembly/INSTALL.md</source>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.monitor.core.ExpectedSlot;
 import io.outboxcdc.monitor.core.Observation;
 import io.outboxcdc.monitor.core.OutboxFacts;
@@ -412,17 +412,18 @@ class SlotReadingIT extends EachPostgresVersion {
         }
     }
 
-    @Test void aRunningRecoveryIsSeenByItsLock() throws Exception {
-try (Connection recovery = database.connect()) {
-Sql.lockSession(recovery, "slot recover other");
-assertThat(read().registered().values()).singleElement().matches(slot -> !slot.recovering());
+    @Test
+    void aRunningRecoveryIsSeenByItsLock() throws Exception {
+        try (Connection recovery = database.connect()) {
+            Sql.lockSession(recovery, "slot recover other");
+            assertThat(read().registered().values()).singleElement().matches(slot -> !slot.recovering());
 
-Sql.lockSession(recovery, "slot recover outbox");
-assertThat(read().registered().values()).singleElement().matches(ServerFacts.Registration::recovering);
-}
-}
+            Sql.lockSession(recovery, "slot recover outbox");
+            assertThat(read().registered().values()).singleElement().matches(ServerFacts.Registration::recovering);
+        }
+    }
 
-private ServerFacts read() {
+    private ServerFacts read() {
         Reading<ServerFacts> reading = reader.read();
         assertThat(reading.reason()).isEmpty();
         return reading.value().orElseThrow();
