@@ -18,6 +18,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -192,6 +193,27 @@ class ExistingOutboxIT extends EachPostgresVersion {
         } finally {
             database.run("DROP DATABASE legacy WITH (FORCE)");
         }
+    }
+
+    @Test
+    void theStatementsForAMissingPublicationAndSlotWork() throws SQLException {
+        database.run("CREATE TABLE outbox " + COLUMNS);
+        config.putAll(Map.of("snapshot.mode", "no_data", "publication.autocreate.mode", "disabled"));
+        Pipeline pipeline = Pipeline.of(config);
+        String fixes;
+        try (Connection connection = database.connect()) {
+            fixes =
+                    Checks.run(pipeline, Facts.none("outbox").with(new CatalogReader(connection).read(pipeline)))
+                            .stream()
+                            .map(Finding::fix)
+                            .collect(Collectors.joining(" "));
+        }
+
+        for (String start : List.of("CREATE PUBLICATION", "SELECT pg_create")) {
+            database.run(fixes.substring(fixes.indexOf(start), fixes.indexOf(';', fixes.indexOf(start))));
+        }
+
+        assertThat(findings()).isEmpty();
     }
 
     /** With the names and options that Debezium uses. */

@@ -27,6 +27,7 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
                     "PUBLICATION_MISSING",
                     label() + " does not exist",
                     "Apply sql/30_publication.sql before sql/40_slot.sql, or correct publication.name."
+                            + creation(catalog)
                             + " If it existed before, follow docs/how-to/recover-a-slot.md#after-a-dropped-publication.");
             return;
         }
@@ -134,6 +135,15 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
 
     private String label() {
         return "publication " + name;
+    }
+
+    private String creation(Catalog catalog) {
+        List<String> tables =
+                catalog.tables().stream().map(table -> Findings.sql(table.id())).toList();
+        return tables.isEmpty()
+                ? ""
+                : " For a table of your own: CREATE PUBLICATION " + Findings.sql(name) + " FOR TABLE "
+                        + String.join(", ", tables) + " WITH (publish = 'insert', publish_via_partition_root = true);";
     }
 
     private String alter(String action) {
