@@ -1,5 +1,7 @@
 package io.outboxcdc.boot;
 
+import org.springframework.kafka.listener.KafkaListenerErrorHandler;
+import org.springframework.kafka.annotation.KafkaHandler;
 import com.jayway.jsonpath.JsonPath;
 import io.outboxcdc.spring.InboxAutoConfiguration;
 import io.outboxcdc.spring.OutboxAutoConfiguration;
@@ -68,6 +70,23 @@ class ConfigurationIT {
         @KafkaListener(topics = "shared", groupId = "g", containerFactory = INBOX)
         void other(String value) {}
     }
+
+@EnableKafka
+@KafkaListener(topics = "a", groupId = "g", containerFactory = INBOX, errorHandler = "ignore")
+static class Swallowing {
+@KafkaHandler
+void typed(Integer value) {}
+
+@KafkaHandler(isDefault = true)
+void other(Object value) {}
+}
+
+@Test
+void refusesHandlersThatWouldSwallowMessages() {
+consuming.withBean("ignore", KafkaListenerErrorHandler.class, () -> (message, failure) -> null)
+.withUserConfiguration(Swallowing.class)
+.run(context -> assertThat(context).getFailure().hasMessageContainingAll("remove errorHandler", "isDefault"));
+}
 
     @Test
     void namesEveryProblemOfAListener() {
