@@ -41,10 +41,10 @@ final class SlotChecks {
                         + (snapshot
                                 ? "publish the rows that are still in the table"
                                 : "miss every row committed before"),
-                "Apply sql/40_slot.sql, or correct slot.name. For a table of your own, after the publication:"
+                "If the slot existed before, run outboxctl slot recover; see " + RECOVER + " Otherwise apply sql/40_slot.sql, or correct slot.name. For a table of your own, after the publication:"
                         + " SELECT pg_create_logical_replication_slot('"
                         + pipeline.slot().orElseThrow().replace("'", "''")
-                        + "', 'pgoutput'); If the slot existed before, do neither and see " + RECOVER);
+                        + "', 'pgoutput');");
         if (server.usedSlots() >= server.maxSlots()) {
             String fix = ServerChecks.restartWith("max_replication_slots", server.usedSlots() + 2);
             out.on("server").error("NO_FREE_SLOT", "all " + server.maxSlots() + " replication slots are in use", fix);
