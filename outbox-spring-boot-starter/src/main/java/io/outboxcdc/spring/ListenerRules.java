@@ -1,8 +1,8 @@
 package io.outboxcdc.spring;
 
-import org.springframework.beans.DirectFieldAccessor;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.kafka.annotation.RetryableTopic;
 import org.springframework.kafka.config.KafkaListenerEndpoint;
@@ -45,13 +45,18 @@ final class ListenerRules {
                 problems.add("remove the property " + name + ", which must be " + value);
             }
         });
-// Spring has no getter for it.
-if (endpoint instanceof MethodKafkaListenerEndpoint && new DirectFieldAccessor(endpoint).getPropertyValue("errorHandler") != null) {
-problems.add("remove errorHandler, which would commit the claim and the partial effect of a failed message");
-}
-if (endpoint instanceof MultiMethodKafkaListenerEndpoint<?, ?> multiple && multiple.getDefaultMethod() != null && multiple.getMethods().size() > 1) {
-problems.add("remove isDefault, because Spring picks a @KafkaHandler before it converts JSON," + " and the default one would consume every message");
-}
+        // Spring has no getter for it.
+        if (endpoint instanceof MethodKafkaListenerEndpoint
+                && new DirectFieldAccessor(endpoint).getPropertyValue("errorHandler") != null) {
+            problems.add(
+                    "remove errorHandler, which would commit the claim and the partial effect of a failed message");
+        }
+        if (endpoint instanceof MultiMethodKafkaListenerEndpoint<?, ?> multiple
+                && multiple.getDefaultMethod() != null
+                && multiple.getMethods().size() > 1) {
+            problems.add("remove isDefault, because Spring picks a @KafkaHandler before it converts JSON,"
+                    + " and the default one would consume every message");
+        }
         List<Method> methods = methods(endpoint);
         methods.forEach(method -> checkMethod(method, problems));
         Assert.state(

@@ -1,7 +1,5 @@
 package io.outboxcdc.boot;
 
-import org.springframework.kafka.listener.KafkaListenerErrorHandler;
-import org.springframework.kafka.annotation.KafkaHandler;
 import com.jayway.jsonpath.JsonPath;
 import io.outboxcdc.spring.InboxAutoConfiguration;
 import io.outboxcdc.spring.OutboxAutoConfiguration;
@@ -15,9 +13,11 @@ import org.springframework.core.io.UrlResource;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.kafka.annotation.EnableKafka;
+import org.springframework.kafka.annotation.KafkaHandler;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
+import org.springframework.kafka.listener.KafkaListenerErrorHandler;
 import org.springframework.kafka.support.Acknowledgment;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -71,22 +71,24 @@ class ConfigurationIT {
         void other(String value) {}
     }
 
-@EnableKafka
-@KafkaListener(topics = "a", groupId = "g", containerFactory = INBOX, errorHandler = "ignore")
-static class Swallowing {
-@KafkaHandler
-void typed(Integer value) {}
+    @EnableKafka
+    @KafkaListener(topics = "a", groupId = "g", containerFactory = INBOX, errorHandler = "ignore")
+    static class Swallowing {
+        @KafkaHandler
+        void typed(Integer value) {}
 
-@KafkaHandler(isDefault = true)
-void other(Object value) {}
-}
+        @KafkaHandler(isDefault = true)
+        void other(Object value) {}
+    }
 
-@Test
-void refusesHandlersThatWouldSwallowMessages() {
-consuming.withBean("ignore", KafkaListenerErrorHandler.class, () -> (message, failure) -> null)
-.withUserConfiguration(Swallowing.class)
-.run(context -> assertThat(context).getFailure().hasMessageContainingAll("remove errorHandler", "isDefault"));
-}
+    @Test
+    void refusesHandlersThatWouldSwallowMessages() {
+        consuming
+                .withBean("ignore", KafkaListenerErrorHandler.class, () -> (message, failure) -> null)
+                .withUserConfiguration(Swallowing.class)
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContainingAll("remove errorHandler", "isDefault"));
+    }
 
     @Test
     void namesEveryProblemOfAListener() {

@@ -41,7 +41,8 @@ final class SlotChecks {
                         + (snapshot
                                 ? "publish the rows that are still in the table"
                                 : "miss every row committed before"),
-                "If the slot existed before, run outboxctl slot recover; see " + RECOVER + " Otherwise apply sql/40_slot.sql, or correct slot.name. For a table of your own, after the publication:"
+                "If the slot existed before, run outboxctl slot recover; see " + RECOVER
+                        + " Otherwise apply sql/40_slot.sql, or correct slot.name. For a table of your own, after the publication:"
                         + " SELECT pg_create_logical_replication_slot('"
                         + pipeline.slot().orElseThrow().replace("'", "''")
                         + "', 'pgoutput');");
