@@ -12,6 +12,7 @@ import io.debezium.spi.snapshot.Snapshotter;
 import io.outboxcdc.router.internal.decode.Envelope;
 import io.outboxcdc.router.internal.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.delivery.StreamErrors;
+import io.outboxcdc.router.internal.offset.IdleCommits;
 import io.outboxcdc.router.internal.offset.LsnTally;
 import io.outboxcdc.router.internal.offset.ResumePoint;
 import io.outboxcdc.router.internal.offset.SourceOffset;
@@ -32,6 +33,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxConnectorTask.class);
 
     private final StreamErrors errors = new StreamErrors(System::nanoTime);
+    private final IdleCommits commits = new IdleCommits(System::nanoTime);
     private volatile Optional<DeliveryGuard> guard = Optional.empty();
     private volatile Optional<ResumePoint> resumePoint = Optional.empty();
     private volatile LsnTally tally = new LsnTally();
@@ -92,7 +94,17 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         if (undelivered.stream().anyMatch(record -> Envelope.isChange(record.valueSchema()))) {
             errors.progressed();
         }
+        if (!undelivered.isEmpty()) {
+            commits.recordsPolled();
+        }
         return undelivered;
+    }
+
+    @Override
+    public void commit() throws InterruptedException {
+        if (commits.shouldForward()) {
+            super.commit();
+        }
     }
 
     private List<SourceRecord> readStream() throws InterruptedException {

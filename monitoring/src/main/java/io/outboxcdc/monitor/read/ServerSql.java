@@ -171,8 +171,7 @@ final class ServerSql {
      * ones alone, whose names are the parameter: the folder of a slot that is dropped just then is an error.
      */
     static String slots(Capabilities server) {
-        // A crash resets the counters. It also ends this session, whose start can therefore stand in for the reset
-        // time.
+        // A crash resets the counters. It also ends the connection, whose start stands in for the reset time.
         String session = "(SELECT backend_start AS stats_reset FROM pg_stat_activity WHERE pid = pg_backend_pid())";
         String noCounters = "(SELECT NULL::name AS slot_name, 0 AS spill_bytes, 0 AS total_txns, now() AS stats_reset)";
         return """
