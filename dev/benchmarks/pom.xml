@@ -11,12 +11,16 @@
 
   <artifactId>outbox-benchmarks</artifactId>
   <name>Outbox CDC: benchmarks</name>
-  <description>Debezium's router and ours beside each other, on the same records in one run.</description>
+  <description>Benchmarks of the router and the pipeline against stock Debezium.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.outboxcdc</groupId>
       <artifactId>smt-outbox-router</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>local-stack</artifactId>
     </dependency>
     <!-- What a worker brings: provided for the router, part of the program here. -->
     <dependency>

@@ -7,5 +7,5 @@ import picocli.CommandLine.Command;
         name = "bench",
         description = "Benchmarks the pipeline against stock Debezium.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = BenchRouterCommand.class)
+        subcommands = {BenchPipelineCommand.class, BenchRouterCommand.class})
 public final class BenchCommand {}

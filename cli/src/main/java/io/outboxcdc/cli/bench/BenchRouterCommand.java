@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.bench;
 
+import picocli.CommandLine.Mixin;
 import io.outboxcdc.bench.BenchmarkException;
 import io.outboxcdc.bench.CaseResult;
 import io.outboxcdc.bench.ComparisonReport;
@@ -39,8 +40,8 @@ final class BenchRouterCommand implements Callable<Integer> {
     @Spec
     private CommandSpec command = CommandSpec.create();
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Write the result to this file, as JSON.")
-    private @Nullable Path json;
+    @Mixin
+    private JsonFile json = new JsonFile();
 
     @Option(names = "--quick", description = "Run for half a minute, as a smoke test. The results are not reliable.")
     private boolean quick;
@@ -55,21 +56,14 @@ final class BenchRouterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path file = json == null ? null : json.toAbsolutePath();
-        Path folder = file == null ? null : file.getParent();
-        if (file != null && (Files.isDirectory(file) || folder == null || !Files.isDirectory(folder))) {
-            throw new ParameterException(
-                    command.commandLine(), "--json " + json + " must be a file in an existing directory.");
-        }
+        json.check(command);
         PrintWriter out = command.commandLine().getOut();
         PrintWriter err = command.commandLine().getErr();
         Effort effort = quick ? Effort.QUICK : Effort.FULL;
         ComparisonReport report = new ComparisonReport(effort, run(effort, err));
         out.print(report.text());
         out.flush();
-        if (file != null) {
-            write(report, file);
-        }
+        json.write(report::writeJson);
         return 0;
     }
 
@@ -82,14 +76,6 @@ final class BenchRouterCommand implements Callable<Integer> {
             return comparison.run(cases == null ? List.of(RouterCase.values()) : cases);
         } catch (BenchmarkException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private static void write(ComparisonReport report, Path file) {
-        try {
-            report.writeJson(file);
-        } catch (IOException e) {
-            throw new CommandFailure("Writing the result to " + file + " failed: " + e.getMessage(), e);
         }
     }
 

@@ -32,18 +32,24 @@ record JavaCommand(Map<String, String> classPaths, ClassArchives archives, boole
      * that is killed leaves the native libraries there that it has unpacked.
      */
     List<String> running(String mainClass, String archive, Path folder, String heap, List<String> flags) {
+        List<String> command = new ArrayList<>(plain(folder, heap, flags));
+        command.addAll(recording ? archives.flagsToRecord(archive) : archives.flagsToUse(archive));
+        command.add("-Dlog4j2.configurationFile=" + LOG);
+        command.add("-cp");
+        command.add(classPaths.get(archive));
+        command.add(mainClass);
+        return command;
+    }
+
+    /** The executable and the options that every child JVM gets. */
+    static List<String> plain(Path folder, String heap, List<String> flags) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(recording ? archives.flagsToRecord(archive) : archives.flagsToUse(archive));
         command.addAll(flags);
         command.add("-Xmx" + heap);
         command.add("-XX:+ExitOnOutOfMemoryError");
         command.add("-Djava.awt.headless=true");
         command.add("-Djava.io.tmpdir=" + folder);
-        command.add("-Dlog4j2.configurationFile=" + LOG);
-        command.add("-cp");
-        command.add(classPaths.get(archive));
-        command.add(mainClass);
         return command;
     }
 
@@ -53,7 +59,7 @@ record JavaCommand(Map<String, String> classPaths, ClassArchives archives, boole
         return new JavaCommand(classPaths, ClassArchives.of(runtime), recording);
     }
 
-    private static String classPath(Path folder) {
+    static String classPath(Path folder) {
         return RuntimeFolder.jars(folder).stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 }

@@ -9,7 +9,10 @@ public enum JvmProfile {
     QUICK_START("256m", "320m", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"),
 
     /** Room and the full compiler, for measuring how much the pipeline carries. */
-    THROUGHPUT("512m", "768m", "-XX:+UseG1GC");
+    THROUGHPUT("512m", "768m", "-XX:+UseG1GC"),
+
+    /** Fixed heaps, so that no contender pays for growing them. The benchmark reads them over JMX, on the loopback address. */
+    BENCHMARK("1g", "1g", "-XX:+UseG1GC -Xms1g -XX:+AlwaysPreTouch -Djava.rmi.server.hostname=127.0.0.1");
 
     private final String brokerHeap;
     private final String workerHeap;

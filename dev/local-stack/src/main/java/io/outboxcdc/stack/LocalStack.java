@@ -23,6 +23,7 @@ public final class LocalStack implements AutoCloseable {
 
     private static final int ATTEMPTS = 3;
 
+    private final StackOptions options;
     private final WorkFolder workFolder;
     private final Guardian guardian;
     private final PostgresAddress postgres;
@@ -46,6 +47,7 @@ public final class LocalStack implements AutoCloseable {
             StartupProgress progress) {
         this.startup = new Startup(progress);
         Path path = workFolder.path();
+        this.options = options;
         this.workFolder = workFolder;
         this.guardian = guardian;
         server = options.givenPostgres().isPresent()
@@ -177,6 +179,13 @@ public final class LocalStack implements AutoCloseable {
     /** All Connect workers. */
     public List<StackWorker> workers() {
         return workers;
+    }
+
+    /** Starts a polling relay for an outbox that is prepared for it. The relay is killed when the stack closes. */
+    public StackProcess startRelay(PostgresAddress database) {
+        ChildProcess relay = new ChildProcess(RelayPart.of(options, workFolder, database, bootstrapServers), guardian);
+        relay.start();
+        return relay;
     }
 
     /** The folder with data and logs. */

@@ -38,6 +38,10 @@ record RuntimeFolder(Path home) {
         return isInstalled() ? home.resolve("lib/connect.classpath") : runtime().resolve("connect");
     }
 
+    String relayClassPath() {
+        return isInstalled() ? JavaCommand.classPath(home.resolve("lib/polling-relay.classpath")) : home.resolve("polling-relay/target/polling-relay.jar").toString();
+    }
+
     Path plugins() {
         return runtime().resolve("plugins");
     }

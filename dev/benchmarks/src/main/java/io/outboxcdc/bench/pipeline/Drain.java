@@ -1,0 +1,34 @@
+package io.outboxcdc.bench.pipeline;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+import java.util.NavigableMap;
+
+/** Times a backlog from the first row read to the last event consumed, which leaves out the connector's startup. */
+final class Drain {
+
+    private Drain() {}
+
+    static Map<Figure, Double> measure(Trial trial) throws SQLException {
+        NavigableMap<Long, Duration> cpuAt = new TreeMap<>();
+        trial.receive(trial.backlog(), id -> {}, () -> cpu(trial).ifPresent(used -> cpuAt.put(System.currentTimeMillis(), used)));
+        long start = trial.feed().firstReadMillis();
+        Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+        figures.put(Figure.EVENTS_PER_SECOND, trial.backlog() * 1000.0 / Math.max(1, System.currentTimeMillis() - start));
+        cpu(trial).ifPresent(used -> {
+            Duration before = Objects.requireNonNullElse(cpuAt.floorEntry(start), cpuAt.firstEntry()).getValue();
+            figures.put(Figure.CPU_SECONDS_PER_MILLION, used.minus(before).toMillis() * 1000.0 / trial.backlog());
+        });
+        return figures;
+    }
+
+    private static Optional<Duration> cpu(Trial trial) {
+        return trial.jvm().flatMap(process -> process.info().totalCpuDuration());
+    }
+}

@@ -1,0 +1,53 @@
+package io.outboxcdc.bench.pipeline;
+
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+import com.sun.tools.attach.AttachNotSupportedException;
+import com.sun.tools.attach.VirtualMachine;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
+
+/** Samples a JVM's heap after forced collections during a drain. Resident memory would only show the configured heap size. */
+final class PeakHeap {
+
+    private static final long INTERVAL_MILLIS = 300;
+
+    private PeakHeap() {}
+
+    static Map<Figure, Double> measure(Trial trial, ExecutorService threads) throws SQLException, InterruptedException, ExecutionException {
+        CountDownLatch drained = new CountDownLatch(1);
+        Future<Long> peak = threads.submit(() -> sample(trial.jvm().orElseThrow(), drained));
+        try {
+            trial.receive(trial.backlog(), id -> {}, () -> {});
+        } finally {
+            drained.countDown();
+        }
+        return Map.of(Figure.PEAK_HEAP_MIB, peak.get() / 1048576.0);
+    }
+
+    @SuppressWarnings("BanJNDI") // the address comes from our own child process
+    private static long sample(ProcessHandle jvm, CountDownLatch drained) throws IOException, AttachNotSupportedException, InterruptedException {
+        VirtualMachine machine = VirtualMachine.attach(Long.toString(jvm.pid()));
+        try (JMXConnector jmx = JMXConnectorFactory.connect(new JMXServiceURL(machine.startLocalManagementAgent()))) {
+            MemoryMXBean memory = ManagementFactory.newPlatformMXBeanProxy(jmx.getMBeanServerConnection(), ManagementFactory.MEMORY_MXBEAN_NAME, MemoryMXBean.class);
+            long peak = 0;
+            do {
+                memory.gc();
+                peak = Math.max(peak, memory.getHeapMemoryUsage().getUsed());
+            } while (!drained.await(INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
+            return peak;
+        } finally {
+            machine.detach();
+        }
+    }
+}

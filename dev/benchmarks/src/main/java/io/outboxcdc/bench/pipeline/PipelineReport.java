@@ -1,0 +1,90 @@
+package io.outboxcdc.bench.pipeline;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The samples of a run, with their medians, ranges and ratios to a baseline. */
+public final class PipelineReport {
+
+    private static final String ROW = "%-52s %9s %9s %9s %6s%n";
+
+    private final Plan plan;
+    private final Map<Group, Map<String, List<Double>>> samples =
+            new TreeMap<>(Comparator.comparing(Group::scenario).thenComparing(Group::figure));
+
+    private record Group(Scenario scenario, Figure figure) {
+
+        String baseline() {
+            return scenario == Scenario.WRITER ? WriterCost.BARE : Publisher.STOCK_TUNED.toString();
+        }
+    }
+
+    PipelineReport(Plan plan) {
+        this.plan = plan;
+    }
+
+    void add(Scenario scenario, String contender, Map<Figure, Double> figures) {
+        figures.forEach((figure, value) -> samples.computeIfAbsent(new Group(scenario, figure), unused -> new LinkedHashMap<>())
+                .computeIfAbsent(contender, unused -> new ArrayList<>()).add(value));
+    }
+
+    public String text() {
+        StringBuilder text = new StringBuilder();
+        samples.forEach((group, contenders) -> {
+            text.append(ROW.formatted(group.scenario + ": " + group.figure.title, "median", "min", "max", "ratio"));
+            contenders.forEach((contender, values) -> text.append(ROW.formatted(
+                    "  " + contender, number(median(values)), number(Collections.min(values)), number(Collections.max(values)),
+                    ratio(values, contenders.get(group.baseline())).map(ratio -> String.format(Locale.ROOT, "%.2f", ratio)).orElse("-"))));
+        });
+        return text + "Rounds: %s. Ratios compare medians with %s, or with %s for the writer.%n".formatted(plan.rounds(), Publisher.STOCK_TUNED, WriterCost.BARE);
+    }
+
+    /** Writes one object, with an entry in {@code results} for each scenario, figure and contender. */
+    public void writeJson(Path file) throws IOException {
+        ObjectMapper mapper = new ObjectMapper();
+        ObjectNode report = mapper.createObjectNode()
+                .put("java", System.getProperty("java.vm.version"))
+                .put("processors", Runtime.getRuntime().availableProcessors())
+                .put("rounds", plan.rounds())
+                .put("backlog_events", plan.backlog());
+        ArrayNode results = report.putArray("results");
+        samples.forEach((group, contenders) -> contenders.forEach((contender, values) -> {
+            ObjectNode result = results.addObject()
+                    .put("scenario", group.scenario.toString())
+                    .put("figure", group.figure.name().toLowerCase(Locale.ROOT))
+                    .put("contender", contender)
+                    .put("median", median(values))
+                    .put("min", Collections.min(values))
+                    .put("max", Collections.max(values))
+                    .putPOJO("samples", values);
+            ratio(values, contenders.get(group.baseline())).ifPresent(ratio -> result.put("baseline", group.baseline()).put("ratio", ratio));
+        }));
+        mapper.writerWithDefaultPrettyPrinter().writeValue(file.toFile(), report);
+    }
+
+    static String number(double value) {
+        return String.format(Locale.ROOT, value < 100 ? "%.1f" : "%,.0f", value);
+    }
+
+    private static Optional<Double> ratio(List<Double> values, @Nullable List<Double> baseline) {
+        return Optional.ofNullable(baseline).map(base -> median(values) / median(base)).filter(Double::isFinite);
+    }
+
+    private static double median(List<Double> values) {
+        List<Double> sorted = values.stream().sorted().toList();
+        return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
+    }
+}

@@ -1,0 +1,23 @@
+package io.outboxcdc.bench.pipeline;
+
+
+/** The contenders: ways to get events out of the outbox. */
+public enum Publisher {
+    OURS("ours"),
+    STOCK_TUNED("stock-tuned"),
+    STOCK_DEFAULT("stock-default"),
+    RELAY("relay"),
+    /** Reads the slot and discards the rows, which no connector can beat. */
+    RAW_SLOT("raw-slot");
+
+    private final String label;
+
+    Publisher(String label) {
+        this.label = label;
+    }
+
+    @Override
+    public String toString() {
+        return label;
+    }
+}
