@@ -127,6 +127,22 @@ LANGUAGE plpgsql STABLE AS $legal$
 DECLARE
     bytes bigint;
 BEGIN
+    -- Accepts ordinary events with few operators, because every transaction initializes each expression that it reaches.
+    -- This must be stricter than the rules below, which decide everything else.
+    IF getdatabaseencoding() = 'UTF8'
+            AND aggregate_type COLLATE "C" ~ '^[a-zA-Z0-9_-][a-zA-Z0-9._-]*$'
+            AND aggregate_id COLLATE "C" BETWEEN '!' AND '~'
+            AND octet_length(aggregate_type || aggregate_id || coalesce(event_type, '')) <= max_type_length
+            AND pg_catalog.pg_column_size(payload) <= max_record_bytes / 500 - max_type_length
+            AND pg_catalog.pg_column_compression(payload) IS NULL THEN
+        IF headers IS NULL THEN
+            RETURN true;
+        ELSIF jsonb_typeof(headers) = 'object' AND pg_catalog.pg_column_compression(headers) IS NULL
+                AND pg_catalog.pg_column_size(payload) + pg_catalog.pg_column_size(headers)
+                    <= max_record_bytes / 500 - max_type_length THEN
+            RETURN true;
+        END IF;
+    END IF;
     -- The server converts rows to UTF-8 for the connector. A row that it cannot convert would block the slot.
     IF getdatabaseencoding() <> 'UTF8' THEN
         BEGIN

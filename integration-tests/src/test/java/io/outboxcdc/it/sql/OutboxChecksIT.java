@@ -41,6 +41,7 @@ class OutboxChecksIT extends EachPostgresVersion {
             new Refused("payload", "NULL", "outbox_payload_not_null"),
             new Refused("payload", "to_jsonb(repeat('x', 1000000))", "outbox_record_size"),
             new Refused("aggregate_id", "repeat('x', 1000000)", "outbox_record_size"),
+            new Refused("event_type", "repeat('x', 1000000)", "outbox_record_size"),
             new Refused("headers", "jsonb_build_object('h', repeat('x', 1000000))", "outbox_record_size"));
 
     private static final String SECRET = "s3cret";
@@ -89,6 +90,16 @@ class OutboxChecksIT extends EachPostgresVersion {
                 .containsExactly("small");
 
         assertThat(refusal(Events.insertWith("payload", "(SELECT payload FROM stage)"))
+                        .getConstraint())
+                .isEqualTo("outbox_record_size");
+    }
+
+    @Test
+    void compressedHeadersCountAsTheirText() throws SQLException {
+        database.run(
+                "CREATE TABLE stage AS SELECT jsonb_build_object('n', jsonb_agg(1e131071::numeric)) AS headers FROM generate_series(1, 400)");
+
+        assertThat(refusal(Events.insertWith("headers", "(SELECT headers FROM stage)"))
                         .getConstraint())
                 .isEqualTo("outbox_record_size");
     }
