@@ -91,7 +91,7 @@ class SupportedVersionsIT {
         assertDeliveredOnce();
         assertThat(Files.readString(log).substring(logged))
                 .contains("Reading from the last commit")
-                .doesNotContain("Cannot access the task", "Cannot read topic settings");
+                .doesNotContain("Cannot access the task", "Cannot read topic settings", "Cannot tune");
     }
 
     @ParameterizedTest(name = "Connect {0}, Debezium {1}")

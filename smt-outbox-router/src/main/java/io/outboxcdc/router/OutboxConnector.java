@@ -1,6 +1,7 @@
 package io.outboxcdc.router;
 
 import io.debezium.connector.postgresql.PostgresConnector;
+import io.outboxcdc.router.internal.tuning.SharedSourceSchema;
 import org.apache.kafka.connect.connector.Task;
 
 import java.util.HashMap;
@@ -39,6 +40,7 @@ public final class OutboxConnector extends PostgresConnector {
                     Map<String, String> forDebezium = new HashMap<>(settings);
                     forDebezium.put("connector.class", PostgresConnector.class.getName());
                     DroppedTypeConverter.addTo(forDebezium);
+                    SharedSourceSchema.addTo(forDebezium);
                     return forDebezium;
                 })
                 .toList();

@@ -1,21 +1,26 @@
 package io.outboxcdc.router;
 
 import io.debezium.config.CommonConnectorConfig;
+import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.connector.postgresql.PostgresConnectorTask;
 import io.debezium.connector.postgresql.PostgresOffsetContext;
 import io.debezium.connector.postgresql.PostgresPartition;
 import io.debezium.function.LogPositionValidator;
+import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.spi.Offsets;
 import io.debezium.schema.DatabaseSchema;
 import io.debezium.spi.snapshot.Snapshotter;
 import io.outboxcdc.router.internal.decode.Envelope;
 import io.outboxcdc.router.internal.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.delivery.StreamErrors;
-import io.outboxcdc.router.internal.offset.IdleCommits;
+import io.outboxcdc.router.internal.offset.CommitThrottle;
 import io.outboxcdc.router.internal.offset.LsnTally;
 import io.outboxcdc.router.internal.offset.ResumePoint;
 import io.outboxcdc.router.internal.offset.SourceOffset;
+import io.outboxcdc.router.internal.tuning.BacklogPacer;
+import io.outboxcdc.router.internal.tuning.IdentityRecord;
+import io.outboxcdc.router.internal.tuning.StreamTuning;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.slf4j.Logger;
@@ -33,9 +38,10 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxConnectorTask.class);
 
     private final StreamErrors errors = new StreamErrors(System::nanoTime);
-    private final IdleCommits commits = new IdleCommits(System::nanoTime);
+    private final CommitThrottle commits = new CommitThrottle(System::nanoTime);
     private volatile Optional<DeliveryGuard> guard = Optional.empty();
     private volatile Optional<ResumePoint> resumePoint = Optional.empty();
+    private volatile Optional<BacklogPacer> pacer = Optional.empty();
     private volatile LsnTally tally = new LsnTally();
 
     /** Made by Connect. */
@@ -48,6 +54,13 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     public void initialize(SourceTaskContext context) {
         super.initialize(context);
         guard = DeliveryGuard.install(this, context);
+    }
+
+    @Override
+    public ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> start(Configuration config) {
+        ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> started = super.start(config);
+        pacer = StreamTuning.apply(started, config.getInteger(CommonConnectorConfig.MAX_BATCH_SIZE));
+        return started;
     }
 
     /**
@@ -97,7 +110,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         if (!undelivered.isEmpty()) {
             commits.recordsPolled();
         }
-        return undelivered;
+        return IdentityRecord.copiesOf(undelivered);
     }
 
     @Override
@@ -108,8 +121,13 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     }
 
     private List<SourceRecord> readStream() throws InterruptedException {
+        if (pacer.isPresent()) {
+            pacer.get().beforePoll();
+        }
         try {
-            return super.doPoll();
+            List<SourceRecord> records = super.doPoll();
+            pacer.ifPresent(present -> present.polled(records));
+            return records;
         } catch (RuntimeException e) {
             throw errors.classify(e);
         }

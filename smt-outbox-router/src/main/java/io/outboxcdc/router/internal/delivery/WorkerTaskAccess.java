@@ -10,6 +10,9 @@ import java.lang.reflect.Field;
 import java.util.Map;
 import java.util.Optional;
 
+import static io.outboxcdc.router.internal.PrivateFields.field;
+import static io.outboxcdc.router.internal.PrivateFields.read;
+
 /**
  * Reaches the producer that the worker created for this task. Connect has no hook between writing an offset and committing it, and
  * none for a blocked send, so this uses private fields, which are the same in Connect 3.7 to 4.3.
@@ -53,28 +56,5 @@ record WorkerTaskAccess(Object workerTask) {
         return producerConfig().getString(ProducerConfig.TRANSACTIONAL_ID_CONFIG) == null
                 ? Optional.empty()
                 : Optional.of((String) read(workerTask, "offsetStore", "primaryOffsetsTopic"));
-    }
-
-    private static Object read(Object root, String... path) throws ReflectiveOperationException {
-        Object value = root;
-        for (String name : path) {
-            value = field(value, name).get(value);
-            if (value == null) {
-                throw new IllegalStateException(name + " is not set");
-            }
-        }
-        return value;
-    }
-
-    private static Field field(Object owner, String name) throws NoSuchFieldException {
-        for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
-            for (Field field : type.getDeclaredFields()) {
-                if (field.getName().equals(name)) {
-                    field.setAccessible(true);
-                    return field;
-                }
-            }
-        }
-        throw new NoSuchFieldException(owner.getClass().getName() + "." + name);
     }
 }

@@ -34,6 +34,11 @@ public final class SourceOffset {
 
     private SourceOffset() {}
 
+    /** When the change was committed, by the database's clock. */
+    public static long commitMillis(Map<String, ?> offset) {
+        return number(offset, COMMIT_TIME) / 1000;
+    }
+
     static boolean isOfRow(Map<String, ?> offset) {
         return offset.get(TYPE) instanceof String type && ROW_TYPES.contains(type);
     }

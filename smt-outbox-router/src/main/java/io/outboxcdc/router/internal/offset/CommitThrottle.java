@@ -4,19 +4,21 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Thins out the commits of an idle task. With exactly-once, Connect reports a commit after every empty poll, and Debezium answers
+ * Thins out a task's commits. With exactly-once, Connect reports a commit after every poll, even an empty one, and Debezium answers
  * each by reading its offset from Kafka. Skipping one can only delay the slot's confirmation. Thread-safe.
  */
-public final class IdleCommits {
+public final class CommitThrottle {
 
-    private static final long INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long BUSY_NANOS = Duration.ofMillis(250).toNanos();
+    private static final long IDLE_NANOS = Duration.ofMillis(500).toNanos();
 
     private final LongSupplier nanoTime;
-    private boolean polled = true;
+    private boolean polled;
     private long lastNanos;
 
-    public IdleCommits(LongSupplier nanoTime) {
+    public CommitThrottle(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
+        lastNanos = nanoTime.getAsLong() - IDLE_NANOS;
     }
 
     public synchronized void recordsPolled() {
@@ -26,7 +28,7 @@ public final class IdleCommits {
     /** Also true at intervals while idle, because an offset can be stored after the commit that followed its poll. */
     public synchronized boolean shouldForward() {
         long now = nanoTime.getAsLong();
-        if (!polled && now - lastNanos < INTERVAL_NANOS) {
+        if (now - lastNanos < (polled ? BUSY_NANOS : IDLE_NANOS)) {
             return false;
         }
         polled = false;

@@ -7,17 +7,20 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class IdleCommitsTest {
+class CommitThrottleTest {
 
     @Test
-    void aCommitIsForwardedAfterRecordsOrAfterAPause() {
+    void commitsAreForwardedAtIntervalsAndSoonerAfterRecords() {
         AtomicLong nanos = new AtomicLong();
-        IdleCommits commits = new IdleCommits(nanos::get);
+        CommitThrottle commits = new CommitThrottle(nanos::get);
         assertThat(commits.shouldForward()).isTrue();
         assertThat(commits.shouldForward()).isFalse();
 
         commits.recordsPolled();
+        assertThat(commits.shouldForward()).isFalse();
+        nanos.addAndGet(Duration.ofMillis(250).toNanos());
         assertThat(commits.shouldForward()).isTrue();
+        nanos.addAndGet(Duration.ofMillis(250).toNanos());
         assertThat(commits.shouldForward()).isFalse();
 
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());

@@ -1,0 +1,38 @@
+package io.outboxcdc.router.internal.tuning;
+
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** A record that is equal only to itself. With exactly-once, Connect uses each record as a map key, which hashes the whole row. */
+public final class IdentityRecord extends SourceRecord {
+
+    private IdentityRecord(SourceRecord record) {
+        super(
+                record.sourcePartition(),
+                record.sourceOffset(),
+                record.topic(),
+                record.kafkaPartition(),
+                record.keySchema(),
+                record.key(),
+                record.valueSchema(),
+                record.value(),
+                record.timestamp(),
+                record.headers());
+    }
+
+    public static List<SourceRecord> copiesOf(List<SourceRecord> records) {
+        return records.stream().<SourceRecord>map(IdentityRecord::new).toList();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other;
+    }
+
+    @Override
+    public int hashCode() {
+        return System.identityHashCode(this);
+    }
+}

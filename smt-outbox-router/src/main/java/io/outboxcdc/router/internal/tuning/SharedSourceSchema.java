@@ -1,0 +1,37 @@
+package io.outboxcdc.router.internal.tuning;
+
+import io.debezium.config.CommonConnectorConfig;
+import io.debezium.connector.postgresql.PostgresSourceInfoStructMaker;
+import org.apache.kafka.connect.data.Schema;
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Debezium's source block, with one schema object for all instances. A task creates two instances, one for the envelope's schema and one
+ * for its values, and Connect would compare their schemas field by field for every record.
+ */
+public final class SharedSourceSchema extends PostgresSourceInfoStructMaker {
+
+    private static final Map<Schema, Schema> SCHEMAS = new ConcurrentHashMap<>();
+
+    private @Nullable Schema shared;
+
+    /** Leaves a class that the user has configured in place. */
+    public static void addTo(Map<String, String> settings) {
+        settings.putIfAbsent("sourceinfo.struct.maker", SharedSourceSchema.class.getName());
+    }
+
+    @Override
+    public void init(String connector, String version, CommonConnectorConfig config) {
+        super.init(connector, version, config);
+        shared = SCHEMAS.computeIfAbsent(super.schema(), schema -> schema);
+    }
+
+    @Override
+    public Schema schema() {
+        return Objects.requireNonNull(shared, "init was not called");
+    }
+}
