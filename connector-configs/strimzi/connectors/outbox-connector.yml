@@ -52,10 +52,10 @@ spec:
     value.converter: io.outboxcdc.router.OutboxConverter
     header.converter: org.apache.kafka.connect.storage.StringConverter
     producer.override.compression.type: lz4
-    producer.override.linger.ms: 0
+    producer.override.linger.ms: 50
     producer.override.batch.size: 262144
     producer.override.max.request.size: 1048576
-    producer.override.transaction.timeout.ms: 10000
+    producer.override.transaction.timeout.ms: 15000
     topic.creation.default.replication.factor: -1
     topic.creation.default.partitions: -1
     topic.creation.groups: "deadletter,heartbeat"

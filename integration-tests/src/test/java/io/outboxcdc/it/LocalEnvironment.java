@@ -1,12 +1,29 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.stack.GivenDatabaseConsent;
+import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.stack.StackOptions;
+import io.outboxcdc.stack.StartupProgress;
 
 /** Child processes of this JVM. */
 final class LocalEnvironment implements PipelineEnvironment {
 
-    private final SharedPipeline pipeline = SharedPipeline.startWithoutConnector();
+    private final OutboxPipeline pipeline;
+    private final Runnable release;
+
+    LocalEnvironment() {
+        SharedPipeline shared = SharedPipeline.startWithoutConnector();
+        pipeline = shared.pipeline();
+        release = shared::close;
+    }
+
+    /** On a stack of its own. */
+    LocalEnvironment(StackOptions options) {
+        pipeline = OutboxPipeline.startWithoutConnector(options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        release = pipeline::close;
+    }
 
     @Override
     public PostgresAddress postgres() {
@@ -35,6 +52,6 @@ final class LocalEnvironment implements PipelineEnvironment {
 
     @Override
     public void close() {
-        pipeline.close();
+        release.run();
     }
 }

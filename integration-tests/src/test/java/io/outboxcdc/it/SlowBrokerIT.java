@@ -33,7 +33,10 @@ class SlowBrokerIT {
 
     @Test
     void aBacklogThatTakesLongerThanATransactionMayLastIsDelivered() throws Exception {
-        try (PipelineEnvironment pipeline = new LocalEnvironment();
+        // By default the broker looks for expired transactions every 10 s, and so misses most of them.
+        Map<String, String> strict = Map.of("transaction.abort.timed.out.transaction.cleanup.interval.ms", "200");
+        try (PipelineEnvironment pipeline =
+                        new LocalEnvironment(TestHome.options().withBrokerSettings(strict, Map.of()));
                 Topics topics = new Topics(pipeline)) {
             throttle(pipeline);
             OutboxTable outbox = new OutboxTable(pipeline.postgres());

@@ -45,6 +45,7 @@ class ConnectorSettingsTest {
         String section = section("outbox-connector-at-least-once.json");
         Map<String, String> expected = settings(CONNECTOR);
         expected.keySet().removeIf(name -> section.contains("`" + name + "`"));
+        expected.putAll(rows("outbox-connector-at-least-once.json"));
 
         assertThat(expected).hasSize(settings(CONNECTOR).size() - 3);
         assertThat(settings("outbox-connector-at-least-once.json")).containsExactlyInAnyOrderEntriesOf(expected);
