@@ -52,12 +52,6 @@ public final class RelayProcess implements AutoCloseable {
         return start(TestHome.path(), folder, name, jdbcUrl, kafka, more, List.of("-XX:TieredStopAtLevel=1"));
     }
 
-    /** As {@link #start}, but with both compilers of the JVM, to see how fast it is. */
-    static RelayProcess startCompiled(Path folder, String name, String jdbcUrl, String kafka, Map<String, String> more)
-            throws IOException {
-        return start(TestHome.path(), folder, name, jdbcUrl, kafka, more, List.of());
-    }
-
     /** The relay that was built in {@code home}. */
     static RelayProcess startFrom(Path home, Path folder, String name, String jdbcUrl, String kafka)
             throws IOException {

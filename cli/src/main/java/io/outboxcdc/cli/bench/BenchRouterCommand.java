@@ -1,6 +1,5 @@
 package io.outboxcdc.cli.bench;
 
-import picocli.CommandLine.Mixin;
 import io.outboxcdc.bench.BenchmarkException;
 import io.outboxcdc.bench.CaseResult;
 import io.outboxcdc.bench.ComparisonReport;
@@ -11,16 +10,13 @@ import io.outboxcdc.cli.console.CommandFailure;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;

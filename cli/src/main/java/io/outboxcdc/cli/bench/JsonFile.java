@@ -1,14 +1,14 @@
 package io.outboxcdc.cli.bench;
 
 import io.outboxcdc.cli.console.CommandFailure;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /** The {@code --json} option of a benchmark. */
 final class JsonFile {
@@ -27,7 +27,8 @@ final class JsonFile {
         }
         Path folder = json.toAbsolutePath().getParent();
         if (Files.isDirectory(json) || folder == null || !Files.isDirectory(folder)) {
-            throw new ParameterException(command.commandLine(), "--json " + json + " must be a file in an existing directory.");
+            throw new ParameterException(
+                    command.commandLine(), "--json " + json + " must be a file in an existing directory.");
         }
     }
 

@@ -12,7 +12,10 @@ public enum JvmProfile {
     THROUGHPUT("512m", "768m", "-XX:+UseG1GC"),
 
     /** Fixed heaps, so that no contender pays for growing them. The benchmark reads them over JMX, on the loopback address. */
-    BENCHMARK("1g", "1g", "-XX:+UseG1GC -Xms1g -XX:+AlwaysPreTouch -Djava.rmi.server.hostname=127.0.0.1");
+    BENCHMARK(
+            "1g",
+            "1g",
+            "-XX:+UseG1GC -Xms1g -XX:+AlwaysPreTouch -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Djava.rmi.server.hostname=127.0.0.1");
 
     private final String brokerHeap;
     private final String workerHeap;

@@ -39,7 +39,9 @@ record RuntimeFolder(Path home) {
     }
 
     String relayClassPath() {
-        return isInstalled() ? JavaCommand.classPath(home.resolve("lib/polling-relay.classpath")) : home.resolve("polling-relay/target/polling-relay.jar").toString();
+        return isInstalled()
+                ? JavaCommand.classPath(home.resolve("lib/polling-relay.classpath"))
+                : home.resolve("polling-relay/target/polling-relay.jar").toString();
     }
 
     Path plugins() {

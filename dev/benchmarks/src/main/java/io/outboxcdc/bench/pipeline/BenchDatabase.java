@@ -1,6 +1,7 @@
 package io.outboxcdc.bench.pipeline;
 
 import io.outboxcdc.stack.PostgresAddress;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -32,8 +33,11 @@ record BenchDatabase(PostgresAddress address) {
                 Statement statement = connection.createStatement();
                 PreparedStatement orders = connection.prepareStatement(
                         "INSERT INTO orders SELECT n - 1, json::jsonb FROM unnest(?) WITH ORDINALITY AS o (json, n)")) {
-            statement.execute("SET synchronous_commit = off; CREATE TEMP TABLE orders (n int PRIMARY KEY, payload jsonb)");
-            orders.setArray(1, connection.createArrayOf("text", Orders.ofSize(payloadBytes).toArray()));
+            statement.execute(
+                    "SET synchronous_commit = off; CREATE TEMP TABLE orders (n int PRIMARY KEY, payload jsonb)");
+            orders.setArray(
+                    1,
+                    connection.createArrayOf("text", Orders.ofSize(payloadBytes).toArray()));
             orders.execute();
             statement.execute("""
                     DO $$ BEGIN

@@ -2,6 +2,7 @@ package io.outboxcdc.bench.pipeline;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,13 +17,24 @@ final class ConnectorConfigs {
 
     /** What stock Debezium needs from the shipped file to read the same table. */
     private static final List<String> SHARED = List.of(
-            "database.hostname", "database.port", "database.dbname", "database.user", "database.password", "plugin.name",
-            "publication.autocreate.mode", "table.include.list", "snapshot.mode", "exactly.once.support", "transforms");
+            "database.hostname",
+            "database.port",
+            "database.dbname",
+            "database.user",
+            "database.password",
+            "plugin.name",
+            "publication.autocreate.mode",
+            "table.include.list",
+            "snapshot.mode",
+            "exactly.once.support",
+            "transforms");
 
     private final ObjectNode shipped;
 
     ConnectorConfigs(Path home) throws IOException {
-        shipped = (ObjectNode) new ObjectMapper().readTree(home.resolve("connector-configs/outbox-connector.json").toFile());
+        shipped = (ObjectNode) new ObjectMapper()
+                .readTree(
+                        home.resolve("connector-configs/outbox-connector.json").toFile());
     }
 
     String json(Publisher publisher, String slot) {
@@ -36,7 +48,8 @@ final class ConnectorConfigs {
     }
 
     private ObjectNode stock() {
-        return shipped.deepCopy().retain(SHARED)
+        return shipped.deepCopy()
+                .retain(SHARED)
                 .put("connector.class", "io.debezium.connector.postgresql.PostgresConnector")
                 .put("topic.prefix", "stock")
                 .put("publication.name", STOCK_PUBLICATION)

@@ -4,11 +4,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-
-import java.util.NavigableMap;
 
 /** Times a backlog from the first row read to the last event consumed, which leaves out the connector's startup. */
 final class Drain {
@@ -17,12 +16,17 @@ final class Drain {
 
     static Map<Figure, Double> measure(Trial trial) throws SQLException {
         NavigableMap<Long, Duration> cpuAt = new TreeMap<>();
-        trial.receive(trial.backlog(), id -> {}, () -> cpu(trial).ifPresent(used -> cpuAt.put(System.currentTimeMillis(), used)));
+        trial.receive(
+                trial.backlog(),
+                id -> {},
+                () -> cpu(trial).ifPresent(used -> cpuAt.put(System.currentTimeMillis(), used)));
         long start = trial.feed().firstReadMillis();
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-        figures.put(Figure.EVENTS_PER_SECOND, trial.backlog() * 1000.0 / Math.max(1, System.currentTimeMillis() - start));
+        figures.put(
+                Figure.EVENTS_PER_SECOND, trial.backlog() * 1000.0 / Math.max(1, System.currentTimeMillis() - start));
         cpu(trial).ifPresent(used -> {
-            Duration before = Objects.requireNonNullElse(cpuAt.floorEntry(start), cpuAt.firstEntry()).getValue();
+            Duration before = Objects.requireNonNullElse(cpuAt.floorEntry(start), cpuAt.firstEntry())
+                    .getValue();
             figures.put(Figure.CPU_SECONDS_PER_MILLION, used.minus(before).toMillis() * 1000.0 / trial.backlog());
         });
         return figures;

@@ -1,7 +1,6 @@
 package io.outboxcdc.bench.pipeline;
 
 import java.sql.SQLException;
-
 import java.util.function.IntConsumer;
 
 /** The events that one contender delivers in one trial. */

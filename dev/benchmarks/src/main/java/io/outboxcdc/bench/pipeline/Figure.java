@@ -1,6 +1,5 @@
 package io.outboxcdc.bench.pipeline;
 
-
 /** What a trial measures. */
 enum Figure {
     EVENTS_PER_SECOND("events/s"),

@@ -8,9 +8,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.stream.IntStream;
-
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /** Times single-event transactions at a fixed rate, from the commit's acknowledgement to the consumer. */
 final class Latency {
@@ -23,7 +22,8 @@ final class Latency {
 
     private Latency() {}
 
-    static Map<Figure, Double> measure(Trial trial, int seconds, ExecutorService threads) throws SQLException, InterruptedException, ExecutionException {
+    static Map<Figure, Double> measure(Trial trial, int seconds, ExecutorService threads)
+            throws SQLException, InterruptedException, ExecutionException {
         // The contender is streaming once its backlog has arrived.
         trial.receive(trial.backlog(), id -> {}, () -> {});
         int events = LEAD_IN + RATE * seconds;
@@ -40,13 +40,21 @@ final class Latency {
             elapsed = Math.max(elapsed, writer.get());
         }
         double[] millis = IntStream.range(LEAD_IN, events)
-                .mapToDouble(id -> Math.max(0, received[id] - committed[id]) / 1e6).sorted().toArray();
-        return Map.of(Figure.P50_MS, millis[millis.length / 2], Figure.P99_MS, millis[millis.length * 99 / 100],
-                Figure.WRITTEN_PER_SECOND, events * 1e9 / elapsed);
+                .mapToDouble(id -> Math.max(0, received[id] - committed[id]) / 1e6)
+                .sorted()
+                .toArray();
+        return Map.of(
+                Figure.P50_MS,
+                millis[millis.length / 2],
+                Figure.P99_MS,
+                millis[millis.length * 99 / 100],
+                Figure.WRITTEN_PER_SECOND,
+                events * 1e9 / elapsed);
     }
 
     /** Returns the nanoseconds from {@code start} to its last commit. */
-    private static long write(BenchDatabase database, List<String> payloads, int writer, long start, long[] committed) throws SQLException {
+    private static long write(BenchDatabase database, List<String> payloads, int writer, long start, long[] committed)
+            throws SQLException {
         try (Connection connection = database.address().connect();
                 PreparedStatement insert = connection.prepareStatement(BenchDatabase.insertInto("outbox"))) {
             for (int id = writer; id < committed.length; id += WRITERS) {

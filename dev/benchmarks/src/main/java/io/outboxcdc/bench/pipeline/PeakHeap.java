@@ -1,6 +1,11 @@
 package io.outboxcdc.bench.pipeline;
 
+import com.sun.tools.attach.AttachNotSupportedException;
+import com.sun.tools.attach.VirtualMachine;
+
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -8,11 +13,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-
-import com.sun.tools.attach.AttachNotSupportedException;
-import com.sun.tools.attach.VirtualMachine;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryMXBean;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
@@ -24,7 +24,8 @@ final class PeakHeap {
 
     private PeakHeap() {}
 
-    static Map<Figure, Double> measure(Trial trial, ExecutorService threads) throws SQLException, InterruptedException, ExecutionException {
+    static Map<Figure, Double> measure(Trial trial, ExecutorService threads)
+            throws SQLException, InterruptedException, ExecutionException {
         CountDownLatch drained = new CountDownLatch(1);
         Future<Long> peak = threads.submit(() -> sample(trial.jvm().orElseThrow(), drained));
         try {
@@ -36,10 +37,12 @@ final class PeakHeap {
     }
 
     @SuppressWarnings("BanJNDI") // the address comes from our own child process
-    private static long sample(ProcessHandle jvm, CountDownLatch drained) throws IOException, AttachNotSupportedException, InterruptedException {
+    private static long sample(ProcessHandle jvm, CountDownLatch drained)
+            throws IOException, AttachNotSupportedException, InterruptedException {
         VirtualMachine machine = VirtualMachine.attach(Long.toString(jvm.pid()));
         try (JMXConnector jmx = JMXConnectorFactory.connect(new JMXServiceURL(machine.startLocalManagementAgent()))) {
-            MemoryMXBean memory = ManagementFactory.newPlatformMXBeanProxy(jmx.getMBeanServerConnection(), ManagementFactory.MEMORY_MXBEAN_NAME, MemoryMXBean.class);
+            MemoryMXBean memory = ManagementFactory.newPlatformMXBeanProxy(
+                    jmx.getMBeanServerConnection(), ManagementFactory.MEMORY_MXBEAN_NAME, MemoryMXBean.class);
             long peak = 0;
             do {
                 memory.gc();

@@ -6,8 +6,11 @@ import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackException;
 import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StartupProgress;
+import org.apache.kafka.common.KafkaException;
+
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,10 +18,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.stream.Collectors;
-import org.apache.kafka.common.KafkaException;
-
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Runs a {@link Plan}: a warm-up, then each scenario in rounds in which the contenders take turns. */
 public final class PipelineBenchmark {
@@ -38,13 +39,17 @@ public final class PipelineBenchmark {
     }
 
     /** @throws StackException if a component fails, or a contender does not deliver its events */
-    public static PipelineReport run(Plan plan, StackOptions options, Consumer<String> progress) throws InterruptedException {
+    public static PipelineReport run(Plan plan, StackOptions options, Consumer<String> progress)
+            throws InterruptedException {
         progress.accept("starting PostgreSQL, Kafka and Kafka Connect");
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(options.withJvms(JvmProfile.BENCHMARK), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
-            return new PipelineBenchmark(plan, new Testbed(pipeline.stack(), options.home()), threads, progress).runScenarios();
+        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
+                options.withJvms(JvmProfile.BENCHMARK), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+            return new PipelineBenchmark(plan, new Testbed(pipeline.stack(), options.home()), threads, progress)
+                    .runScenarios();
         } catch (IOException | SQLException | ExecutionException | KafkaException e) {
-            throw new StackException("The benchmark failed: " + e.getMessage() + ". Rerun with --work-folder to keep the logs.", e);
+            throw new StackException(
+                    "The benchmark failed: " + e.getMessage() + ". Rerun with --work-folder to keep the logs.", e);
         } finally {
             threads.shutdownNow();
         }
@@ -57,7 +62,8 @@ public final class PipelineBenchmark {
         for (Scenario scenario : new TreeSet<>(plan.scenarios())) {
             if (scenario == Scenario.WRITER) {
                 compareTables();
-            } else if (scenario == Scenario.MEMORY && ModuleLayer.boot().findModule("jdk.attach").isEmpty()) {
+            } else if (scenario == Scenario.MEMORY
+                    && ModuleLayer.boot().findModule("jdk.attach").isEmpty()) {
                 progress.accept("memory: skipped, because it needs a JDK");
             } else {
                 comparePublishers(scenario);
@@ -67,26 +73,33 @@ public final class PipelineBenchmark {
     }
 
     private void warmUp() throws SQLException, InterruptedException, ExecutionException {
-        prepare(Scenario.DRAIN_240B_X10);
-        for (int round = 0; round < plan.warmUps(); round++) {
+        // Each kind of load takes other branches, and the first use of one discards compiled code.
+        for (Scenario scenario : List.of(Scenario.LATENCY, Scenario.DRAIN_4KB_X1)) {
+            if (plan.scenarios().contains(scenario)) {
+                warmUp(scenario, 1);
+            }
+        }
+        warmUp(Scenario.DRAIN_240B_X10, plan.warmUps());
+    }
+
+    private void warmUp(Scenario scenario, int rounds) throws SQLException, InterruptedException, ExecutionException {
+        prepare(scenario);
+        for (int round = 0; round < rounds; round++) {
             for (Publisher publisher : plan.order(round)) {
-                show("warm-up " + (round + 1) + "/" + plan.warmUps(), publisher, measure(Scenario.DRAIN_240B_X10, publisher));
+                if (publisher != Publisher.RAW_SLOT) {
+                    show("warm-up " + (round + 1) + "/" + rounds, publisher, measure(scenario, publisher));
+                }
             }
         }
     }
 
     private void prepare(Scenario scenario) throws SQLException {
-        progress.accept(scenario + ": writing " + plan.events(scenario) + " events");
+        progress.accept(scenario + ": preparing");
         testbed.prepare(scenario, plan.events(scenario));
     }
 
     private void comparePublishers(Scenario scenario) throws SQLException, InterruptedException, ExecutionException {
-        if (scenario == Scenario.LATENCY) {
-            // Small Kafka transactions run code that a drain leaves cold.
-            for (Publisher publisher : plan.order(0)) {
-                show("latency warm-up", publisher, measure(scenario, publisher));
-            }
-        } else if (scenario != Scenario.DRAIN_240B_X10) {
+        if (scenario != Scenario.DRAIN_240B_X10) {
             // That one reuses the backlog of the warm-up.
             prepare(scenario);
         }
@@ -99,15 +112,18 @@ public final class PipelineBenchmark {
         }
     }
 
-    private Map<Figure, Double> measure(Scenario scenario, Publisher publisher) throws SQLException, InterruptedException, ExecutionException {
+    private Map<Figure, Double> measure(Scenario scenario, Publisher publisher)
+            throws SQLException, InterruptedException, ExecutionException {
         if (scenario == Scenario.LATENCY) {
-            testbed.prepare(scenario, 1);
-            try (Trial trial = testbed.start(publisher, scenario, 1)) {
-                return Latency.measure(trial, plan.seconds(), threads);
-            }
+            // The events of the previous trial must not become a backlog.
+            testbed.prepare(scenario, plan.events(scenario));
         }
         try (Trial trial = testbed.start(publisher, scenario, plan.events(scenario))) {
-            return scenario == Scenario.MEMORY ? PeakHeap.measure(trial, threads) : Drain.measure(trial);
+            return switch (scenario) {
+                case LATENCY -> Latency.measure(trial, plan.seconds(), threads);
+                case MEMORY -> PeakHeap.measure(trial, threads);
+                default -> Drain.measure(trial);
+            };
         }
     }
 
@@ -115,7 +131,8 @@ public final class PipelineBenchmark {
         progress.accept("writer warm-up");
         WriterCost.measure(testbed.database(), 1, threads);
         for (int round = 0; round < plan.rounds(); round++) {
-            for (Map.Entry<String, Double> table : WriterCost.measure(testbed.database(), plan.seconds(), threads).entrySet()) {
+            for (Map.Entry<String, Double> table : WriterCost.measure(testbed.database(), plan.seconds(), threads)
+                    .entrySet()) {
                 add(Scenario.WRITER, round, table.getKey(), Map.of(Figure.INSERTS_PER_SECOND, table.getValue()));
             }
         }
@@ -127,8 +144,10 @@ public final class PipelineBenchmark {
     }
 
     private void show(String step, Object contender, Map<Figure, Double> figures) {
-        progress.accept(step + ", " + contender + ": " + new TreeMap<>(figures).entrySet().stream()
-                .map(figure -> PipelineReport.number(figure.getValue()) + " " + figure.getKey().title)
-                .collect(Collectors.joining("; ")));
+        progress.accept(step + ", " + contender + ": "
+                + new TreeMap<>(figures)
+                        .entrySet().stream()
+                                .map(figure -> PipelineReport.number(figure.getValue()) + " " + figure.getKey().title)
+                                .collect(Collectors.joining("; ")));
     }
 }

@@ -3,6 +3,8 @@ package io.outboxcdc.bench.pipeline;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** The samples of a run, with their medians, ranges and ratios to a baseline. */
 public final class PipelineReport {
@@ -37,8 +38,10 @@ public final class PipelineReport {
     }
 
     void add(Scenario scenario, String contender, Map<Figure, Double> figures) {
-        figures.forEach((figure, value) -> samples.computeIfAbsent(new Group(scenario, figure), unused -> new LinkedHashMap<>())
-                .computeIfAbsent(contender, unused -> new ArrayList<>()).add(value));
+        figures.forEach(
+                (figure, value) -> samples.computeIfAbsent(new Group(scenario, figure), unused -> new LinkedHashMap<>())
+                        .computeIfAbsent(contender, unused -> new ArrayList<>())
+                        .add(value));
     }
 
     public String text() {
@@ -46,10 +49,17 @@ public final class PipelineReport {
         samples.forEach((group, contenders) -> {
             text.append(ROW.formatted(group.scenario + ": " + group.figure.title, "median", "min", "max", "ratio"));
             contenders.forEach((contender, values) -> text.append(ROW.formatted(
-                    "  " + contender, number(median(values)), number(Collections.min(values)), number(Collections.max(values)),
-                    ratio(values, contenders.get(group.baseline())).map(ratio -> String.format(Locale.ROOT, "%.2f", ratio)).orElse("-"))));
+                    "  " + contender,
+                    number(median(values)),
+                    number(Collections.min(values)),
+                    number(Collections.max(values)),
+                    ratio(values, contenders.get(group.baseline()))
+                            .map(ratio -> String.format(Locale.ROOT, "%.2f", ratio))
+                            .orElse("-"))));
         });
-        return text + "Rounds: %s. Ratios compare medians with %s, or with %s for the writer.%n".formatted(plan.rounds(), Publisher.STOCK_TUNED, WriterCost.BARE);
+        return text
+                + "Rounds: %s. Ratios compare medians with %s, or with %s for the writer.%n"
+                        .formatted(plan.rounds(), Publisher.STOCK_TUNED, WriterCost.BARE);
     }
 
     /** Writes one object, with an entry in {@code results} for each scenario, figure and contender. */
@@ -70,7 +80,8 @@ public final class PipelineReport {
                     .put("min", Collections.min(values))
                     .put("max", Collections.max(values))
                     .putPOJO("samples", values);
-            ratio(values, contenders.get(group.baseline())).ifPresent(ratio -> result.put("baseline", group.baseline()).put("ratio", ratio));
+            ratio(values, contenders.get(group.baseline()))
+                    .ifPresent(ratio -> result.put("baseline", group.baseline()).put("ratio", ratio));
         }));
         mapper.writerWithDefaultPrettyPrinter().writeValue(file.toFile(), report);
     }
@@ -80,7 +91,9 @@ public final class PipelineReport {
     }
 
     private static Optional<Double> ratio(List<Double> values, @Nullable List<Double> baseline) {
-        return Optional.ofNullable(baseline).map(base -> median(values) / median(base)).filter(Double::isFinite);
+        return Optional.ofNullable(baseline)
+                .map(base -> median(values) / median(base))
+                .filter(Double::isFinite);
     }
 
     private static double median(List<Double> values) {

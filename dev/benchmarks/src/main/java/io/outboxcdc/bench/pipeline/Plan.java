@@ -13,18 +13,22 @@ import java.util.TreeSet;
  * @param warmUps unmeasured drains for each contender
  * @param seconds length of a latency trial
  */
-public record Plan(Set<Scenario> scenarios, Set<Publisher> publishers, int rounds, int backlog, int warmUps, int seconds) {
+public record Plan(
+        Set<Scenario> scenarios, Set<Publisher> publishers, int rounds, int backlog, int warmUps, int seconds) {
 
     public static Plan full(Set<Scenario> scenarios, Set<Publisher> publishers, int rounds) {
-        return new Plan(scenarios, publishers, rounds, 200_000, 3, 8);
+        return new Plan(scenarios, publishers, rounds, 150_000, 3, 6);
     }
 
     public static Plan quick(Set<Scenario> scenarios, Set<Publisher> publishers, int rounds) {
-        return new Plan(scenarios, publishers, rounds, 40_000, 2, 2);
+        return new Plan(scenarios, publishers, rounds, 30_000, 1, 2);
     }
 
     int events(Scenario scenario) {
-        return scenario.payloadBytes > 1000 ? backlog / 5 : backlog;
+        if (scenario == Scenario.LATENCY) {
+            return 1;
+        }
+        return scenario.payloadBytes > 1000 ? backlog / 6 : backlog;
     }
 
     /** Rotates the contenders, so that none always runs first. */

@@ -1,6 +1,5 @@
 package io.outboxcdc.bench.pipeline;
 
-
 /** The contenders: ways to get events out of the outbox. */
 public enum Publisher {
     OURS("ours"),

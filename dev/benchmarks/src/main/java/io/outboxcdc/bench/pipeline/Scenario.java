@@ -1,6 +1,5 @@
 package io.outboxcdc.bench.pipeline;
 
-
 /** The workloads, in the order in which they run. */
 public enum Scenario {
     DRAIN_240B_X10("drain-240b-x10", 240, 10),

@@ -1,15 +1,16 @@
 package io.outboxcdc.bench.pipeline;
 
 import io.outboxcdc.stack.PostgresAddress;
+import org.postgresql.PGConnection;
+import org.postgresql.replication.PGReplicationStream;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import org.postgresql.PGConnection;
-
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
-import org.postgresql.replication.PGReplicationStream;
 
 /** Reads pgoutput's messages straight from a slot. */
 final class SlotFeed implements Feed {
@@ -18,15 +19,23 @@ final class SlotFeed implements Feed {
     private static final int INSERT_HEADER_BYTES = 7;
 
     private static final int COLUMNS_BEFORE_AGGREGATE_ID = 2;
+    private static final long READ_NANOS = 1_000_000;
 
     private final Connection connection;
     private final PGReplicationStream stream;
+    private final boolean draining;
     private long firstReadMillis;
+    private long resumedNanos = System.nanoTime();
 
-    SlotFeed(PostgresAddress database, String slot) throws SQLException {
+    SlotFeed(PostgresAddress database, String slot, boolean draining) throws SQLException {
+        this.draining = draining;
         connection = DriverManager.getConnection(
                 database.jdbcUrl() + "&replication=database&assumeMinServerVersion=14&preferQueryMode=simple");
-        stream = connection.unwrap(PGConnection.class).getReplicationAPI().replicationStream().logical()
+        stream = connection
+                .unwrap(PGConnection.class)
+                .getReplicationAPI()
+                .replicationStream()
+                .logical()
                 .withSlotName(slot)
                 .withSlotOption("proto_version", 1)
                 .withSlotOption("publication_names", "outbox")
@@ -35,6 +44,11 @@ final class SlotFeed implements Feed {
 
     @Override
     public int poll(IntConsumer aggregateIds) throws SQLException {
+        // A reader that keeps up is woken for every message, which slows the server more than a connector does.
+        if (draining && System.nanoTime() - resumedNanos > READ_NANOS) {
+            LockSupport.parkNanos(4 * READ_NANOS);
+            resumedNanos = System.nanoTime();
+        }
         ByteBuffer message = stream.readPending();
         if (message == null || message.get() != 'I') {
             return 0;

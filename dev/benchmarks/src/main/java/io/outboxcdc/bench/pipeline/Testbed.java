@@ -5,6 +5,10 @@ import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackProcess;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -14,9 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.jspecify.annotations.Nullable;
 
 /** Starts contenders on one stack. Slot readers get copies of one slot, so they decode the same WAL. */
 final class Testbed {
@@ -38,10 +39,14 @@ final class Testbed {
         configs = new ConnectorConfigs(home);
         PostgresAddress server = stack.postgres();
         database = new BenchDatabase(server);
-        relayDatabase = new BenchDatabase(new PostgresAddress(server.host(), server.port(), "relay", server.user(), server.password()));
+        relayDatabase = new BenchDatabase(
+                new PostgresAddress(server.host(), server.port(), "relay", server.user(), server.password()));
         // Background work would be charged to whichever contender happens to run.
-        database.execute("ALTER SYSTEM SET autovacuum = off", "SELECT pg_reload_conf()",
-                "CREATE PUBLICATION " + ConnectorConfigs.STOCK_PUBLICATION + " FOR TABLE outbox WITH (publish = 'insert')");
+        database.execute(
+                "ALTER SYSTEM SET autovacuum = off",
+                "SELECT pg_reload_conf()",
+                "CREATE PUBLICATION " + ConnectorConfigs.STOCK_PUBLICATION
+                        + " FOR TABLE outbox WITH (publish = 'insert')");
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", stack.bootstrapServers()))) {
             NewTopic topic = new NewTopic(BenchDatabase.TOPIC, 3, (short) 1)
                     .configs(Map.of("segment.bytes", "134217728", "retention.bytes", "268435456"));
@@ -56,7 +61,8 @@ final class Testbed {
     /** Replaces the backlog that the following trials start with. */
     void prepare(Scenario scenario, int events) throws SQLException {
         database.dropSlot(TEMPLATE_SLOT);
-        database.execute("TRUNCATE outbox", "SELECT pg_create_logical_replication_slot('" + TEMPLATE_SLOT + "', 'pgoutput')");
+        database.execute(
+                "TRUNCATE outbox", "SELECT pg_create_logical_replication_slot('" + TEMPLATE_SLOT + "', 'pgoutput')");
         database.fill(events, scenario.payloadBytes, scenario.rowsPerTransaction);
         database.execute("CHECKPOINT");
     }
@@ -69,7 +75,12 @@ final class Testbed {
         String name = publisher.name().toLowerCase(Locale.ROOT) + "_" + ++trials;
         database.execute("SELECT pg_copy_logical_replication_slot('" + TEMPLATE_SLOT + "', '" + name + "')");
         if (publisher == Publisher.RAW_SLOT) {
-            return new Trial(new SlotFeed(database.address(), name), database, Optional.empty(), events, () -> database.dropSlot(name));
+            return new Trial(
+                    new SlotFeed(database.address(), name, scenario != Scenario.LATENCY),
+                    database,
+                    Optional.empty(),
+                    events,
+                    () -> database.dropSlot(name));
         }
         Feed feed = new TopicFeed(stack.bootstrapServers());
         stack.connect().put(name, configs.json(publisher, name));
@@ -85,15 +96,23 @@ final class Testbed {
         if (relay == null) {
             database.execute("CREATE DATABASE relay");
             try (Connection connection = relayDatabase.address().connect()) {
-                SqlScripts.bundled().only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "65_polling.sql")
-                        .with("outbox.polling", "on").applyTo(connection);
+                SqlScripts.bundled()
+                        .only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "65_polling.sql")
+                        .with("outbox.polling", "on")
+                        .applyTo(connection);
             }
             database.execute("ALTER ROLE outbox_relay PASSWORD '" + stack.cdcPassword() + "'");
             PostgresAddress server = relayDatabase.address();
-            relay = stack.startRelay(new PostgresAddress(server.host(), server.port(), server.database(), "outbox_relay", stack.cdcPassword()));
+            relay = stack.startRelay(new PostgresAddress(
+                    server.host(), server.port(), server.database(), "outbox_relay", stack.cdcPassword()));
         }
         Feed feed = new TopicFeed(stack.bootstrapServers());
         relayDatabase.fill(events, scenario.payloadBytes, events);
-        return new Trial(feed, relayDatabase, ProcessHandle.of(relay.pid()), events, () -> relayDatabase.execute("TRUNCATE outbox", "CHECKPOINT"));
+        return new Trial(
+                feed,
+                relayDatabase,
+                ProcessHandle.of(relay.pid()),
+                events,
+                () -> relayDatabase.execute("TRUNCATE outbox", "CHECKPOINT"));
     }
 }

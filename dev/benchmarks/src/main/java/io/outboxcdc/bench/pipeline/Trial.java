@@ -1,10 +1,11 @@
 package io.outboxcdc.bench.pipeline;
 
-import java.util.function.IntConsumer;
 import io.outboxcdc.stack.StackException;
+
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /**
  * One contender while it runs.
@@ -13,7 +14,8 @@ import java.util.Optional;
  * @param jvm the process that publishes; empty for the raw slot
  * @param backlog the events that were waiting at its start
  */
-record Trial(Feed feed, BenchDatabase database, Optional<ProcessHandle> jvm, int backlog, Cleanup cleanup) implements AutoCloseable {
+record Trial(Feed feed, BenchDatabase database, Optional<ProcessHandle> jvm, int backlog, Cleanup cleanup)
+        implements AutoCloseable {
 
     private static final Duration STALL = Duration.ofMinutes(2);
 

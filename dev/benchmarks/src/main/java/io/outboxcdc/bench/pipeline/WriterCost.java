@@ -28,9 +28,12 @@ final class WriterCost {
     private WriterCost() {}
 
     /** Inserts per second, by table. The tables take turns, so that a change in the machine's speed affects both. */
-    static Map<String, Double> measure(BenchDatabase database, int seconds, ExecutorService threads) throws SQLException, InterruptedException, ExecutionException {
-        database.execute("CREATE TABLE IF NOT EXISTS " + BARE + " (LIKE outbox INCLUDING DEFAULTS, PRIMARY KEY (id))",
-                "TRUNCATE outbox, " + BARE, "CHECKPOINT");
+    static Map<String, Double> measure(BenchDatabase database, int seconds, ExecutorService threads)
+            throws SQLException, InterruptedException, ExecutionException {
+        database.execute(
+                "CREATE TABLE IF NOT EXISTS " + BARE + " (LIKE outbox INCLUDING DEFAULTS, PRIMARY KEY (id))",
+                "TRUNCATE outbox, " + BARE,
+                "CHECKPOINT");
         List<String> payloads = Orders.ofSize(Scenario.WRITER.payloadBytes);
         Duration slice = Duration.ofSeconds(seconds).dividedBy(2L * SLICES);
         Map<String, Double> rates = new LinkedHashMap<>();
@@ -45,7 +48,9 @@ final class WriterCost {
         return rates;
     }
 
-    private static double write(BenchDatabase database, String table, List<String> payloads, Duration time, CountDownLatch connected) throws SQLException, InterruptedException {
+    private static double write(
+            BenchDatabase database, String table, List<String> payloads, Duration time, CountDownLatch connected)
+            throws SQLException, InterruptedException {
         try (Connection connection = database.address().connect();
                 Statement statement = connection.createStatement();
                 PreparedStatement insert = connection.prepareStatement(BenchDatabase.insertInto(table))) {

@@ -1,0 +1,42 @@
+package io.outboxcdc.bench.pipeline;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class PipelineReportTest {
+
+    @Test
+    void reportsMedianRangeAndRatioToTunedDebezium(@TempDir Path folder) throws IOException {
+        PipelineReport report = new PipelineReport(Plan.quick(Set.of(), Set.of(), 3));
+        for (double rate : List.of(9000.0, 1000.0, 3000.0)) {
+            report.add(Scenario.DRAIN_4KB_X1, "ours", Map.of(Figure.EVENTS_PER_SECOND, rate));
+        }
+        for (double rate : List.of(2500.0, 1500.0)) {
+            report.add(Scenario.DRAIN_4KB_X1, "stock-tuned", Map.of(Figure.EVENTS_PER_SECOND, rate));
+        }
+        report.add(Scenario.LATENCY, "ours", Map.of(Figure.P50_MS, 12.34));
+
+        report.writeJson(folder.resolve("report.json"));
+
+        JsonNode results = new ObjectMapper()
+                .readTree(folder.resolve("report.json").toFile())
+                .get("results");
+        assertThat(results)
+                .extracting(result -> result.get("median").asDouble())
+                .containsExactly(3000.0, 2000.0, 12.34);
+        assertThat(results.findValuesAsText("ratio")).containsExactly("1.5", "1.0");
+        assertThat(report.text())
+                .containsPattern("ours +3,000 +1,000 +9,000 +1.50")
+                .containsPattern("12.3 +-");
+    }
+}

@@ -1,0 +1,71 @@
+package io.outboxcdc.it;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Checks that every figure is measured. The values depend on the machine, so none is asserted. */
+@Tag("full")
+class BenchPipelineIT {
+
+    @Test
+    void aQuickRunMeasuresEveryContenderAndLeavesNothingRunning(@TempDir Path folder) throws Exception {
+        Path file = folder.resolve("pipeline.json");
+
+        Outboxctl bench = Outboxctl.start(
+                "bench",
+                "pipeline",
+                "--quick",
+                "--rounds",
+                "1",
+                "--scenario",
+                "drain-240b-x10,latency,memory,writer",
+                "--json",
+                file.toString());
+
+        assertThat(bench.awaitExit(Duration.ofMinutes(15)))
+                .as(bench.everything())
+                .isZero();
+        assertThat(bench.stillRunning()).isEmpty();
+
+        Map<String, Set<String>> contenders = new HashMap<>();
+        for (JsonNode result : new ObjectMapper().readTree(file.toFile()).get("results")) {
+            assertThat(result.get("median").asDouble(-1))
+                    .as(result.toString())
+                    .isFinite()
+                    .isNotNegative();
+            contenders
+                    .computeIfAbsent(result.get("figure").asText(), figure -> new HashSet<>())
+                    .add(result.get("contender").asText());
+        }
+        Set<String> jvms = Set.of("ours", "stock-tuned", "stock-default", "relay");
+        Set<String> all = Set.of("ours", "stock-tuned", "stock-default", "relay", "raw-slot");
+        assertThat(contenders)
+                .isEqualTo(Map.of(
+                        "events_per_second",
+                        all,
+                        "p50_ms",
+                        all,
+                        "p99_ms",
+                        all,
+                        "written_per_second",
+                        all,
+                        "cpu_seconds_per_million",
+                        jvms,
+                        "peak_heap_mib",
+                        jvms,
+                        "inserts_per_second",
+                        Set.of("outbox", "bare_table")));
+    }
+}
