@@ -40,7 +40,7 @@ DECLARE
     polling constant boolean := lower(coalesce(nullif(current_setting('outbox.polling', true), ''), 'off')) = 'on';
     slot constant text := coalesce(nullif(current_setting('outbox.slot_name', true), ''), 'outbox');
     needs_slot constant boolean := replication = 'on' AND NOT polling
-        AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = slot);
+        AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') = slot);
     -- Amazon RDS offers a role instead of the REPLICATION attribute.
     rds constant oid := to_regrole('rds_replication');
     grant_replication constant text :=

@@ -11,10 +11,15 @@
 -- An event trigger refuses the drop to others too: 18 skips what is written without a publication, and no error shows.
 -- A role that may not make event triggers gets a warning in its place.
 --
+-- With shards there is one publication for each, named <publication>_1_of_4 and so on, whose row filter hashes aggregate_id.
+-- While their number changes, the publications that take no rows say so in their comment, which any role can read.
+--
 -- Settings (SET before this script, or see README.md):
 --   outbox.replication         as in 10_roles.sql; off skips this script
 --   outbox.publication_name    outbox (default)
 --   outbox.publish_created_at  off (default) or on; on publishes all columns. 14 has no column lists and publishes all.
+--   outbox.shards              1 to 64, from PostgreSQL 15; unset keeps the installed number, which is 1 at first
+--   outbox.reshard             off (default) or on; on prepares another number, see docs/how-to/scale-out.md
 
 -- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
@@ -30,7 +35,19 @@ DECLARE
     column_list text := '';
     current_list text := '';
     strangers text;
+    problem text;
     membership oid;
+    shards_setting constant text := nullif(current_setting('outbox.shards', true), '');
+    reshard constant text := lower(coalesce(nullif(current_setting('outbox.reshard', true), ''), 'off'));
+    base constant text := publication;
+    registered name[];
+    installed int[];
+    prepared int[];
+    closed int[];
+    shards int;
+    preparing boolean;
+    row_filter text;
+    current_filter text;
 BEGIN
     IF lower(current_setting('outbox.replication', true)) = 'off' THEN
         RETURN;
@@ -51,6 +68,41 @@ BEGIN
                       'docs/how-to/hand-over-between-polling-and-cdc.md.';
     END IF;
 
+    IF shards_setting !~ '^([1-9]|[1-5][0-9]|6[0-4])$' OR reshard NOT IN ('on', 'off') THEN
+        RAISE EXCEPTION 'setting outbox.shards is "%" and outbox.reshard is "%"', shards_setting, reshard
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'The first may be 1 to 64, the second on or off.';
+    END IF;
+    -- The registry remembers a publication that was dropped. An administrator who only adds the guard may not read it.
+    IF has_table_privilege(to_regclass('public.outbox_slot'), 'SELECT') THEN
+        registered := ARRAY(SELECT publication_name FROM public.outbox_slot);
+    END IF;
+    SELECT array_agg(DISTINCT n) FILTER (WHERE note NOT LIKE 'resharding: %'),
+        array_agg(DISTINCT n) FILTER (WHERE note = 'resharding: prepared'),
+        array_agg(DISTINCT n) FILTER (WHERE note LIKE 'resharding: closed %') INTO installed, prepared, closed
+    FROM (SELECT pubname, coalesce(obj_description(p.oid, 'pg_publication'), '') AS note,
+            coalesce(substring(pubname FROM '_[0-9]+_of_([0-9]+)$'), '1')::int AS n
+        FROM pg_publication p FULL JOIN unnest(registered) AS r (pubname) USING (pubname)
+        WHERE regexp_replace(pubname, '_[0-9]+_of_[0-9]+$', '') = base) AS family;
+    shards := coalesce(shards_setting::int, installed[1], 1);
+    preparing := coalesce(installed <> ARRAY[shards], false);
+    problem := CASE
+        WHEN base ~ '_[0-9]+_of_[0-9]+$' THEN 'outbox.publication_name names one shard. Leave out the suffix.'
+        WHEN cardinality(installed) > 1 THEN format('Publications for %s shards overlap. Run outboxctl doctor.', installed)
+        WHEN preparing AND reshard = 'off' THEN format('It has %s. Changing that needs outbox.reshard = on.', installed[1])
+        WHEN preparing AND (closed IS NOT NULL OR prepared <> ARRAY[shards])
+            THEN 'An earlier change is unfinished. Apply migrations/reshard_2_retire.sql.'
+        WHEN shards = 1 THEN NULL
+        WHEN NOT has_column_lists THEN 'Row filters need PostgreSQL 15 or newer.'
+        WHEN base <> coalesce(nullif(current_setting('outbox.slot_name', true), ''), 'outbox') OR length(base) > 54
+            THEN 'outbox.slot_name and outbox.publication_name must be equal, with at most 54 characters.'
+        WHEN lower(current_setting('outbox.table_free', true)) = 'on' OR to_regproc('public.outbox_emit') IS NOT NULL
+            THEN 'Every shard would deliver each table-free event. Turn outbox.table_free off and drop public.outbox_emit.'
+        END;
+    IF problem IS NOT NULL THEN
+        RAISE EXCEPTION 'publication % cannot have % shard(s)', base, shards
+            USING ERRCODE = 'object_not_in_prerequisite_state', DETAIL = problem, HINT = 'See docs/how-to/scale-out.md.';
+    END IF;
+
     IF has_column_lists AND lower(created_at_setting) = 'off' THEN
         SELECT format('(%s)', string_agg(quote_ident(attname), ', ' ORDER BY attnum)) INTO column_list
         FROM pg_attribute
@@ -59,62 +111,77 @@ BEGIN
           AND NOT (attname IN ('seq', 'published_at', 'attempts') AND to_regclass('public.outbox_shard') IS NOT NULL);
     END IF;
 
-    SELECT * INTO existing FROM pg_publication WHERE pubname = publication;
-    IF NOT FOUND THEN
-        EXECUTE format('CREATE PUBLICATION %I FOR TABLE %s %s WITH (publish = ''insert'', '
-            'publish_via_partition_root = true)', publication, outbox_table, column_list);
-        RETURN;
-    END IF;
+    FOR shard IN 1..shards LOOP
+        publication := base || CASE WHEN shards > 1 THEN format('_%s_of_%s', shard, shards) ELSE '' END;
+        -- Spelled as the server prints it. Without COALESCE, a NULL would pass no shard's filter.
+        row_filter := CASE WHEN preparing THEN 'false' WHEN shards > 1
+            THEN format('(abs((hashtext(COALESCE(aggregate_id, %L::text)) %% %s)) = %s)', '', shards, shard - 1) END;
+        SELECT * INTO existing FROM pg_publication WHERE pubname = publication;
+        IF NOT FOUND THEN
+            EXECUTE format('CREATE PUBLICATION %I FOR TABLE %s %s %s WITH (publish = ''insert'', '
+                'publish_via_partition_root = true)', publication, outbox_table, column_list, 'WHERE (' || row_filter || ')');
+            IF preparing THEN
+                EXECUTE format('COMMENT ON PUBLICATION %I IS ''resharding: prepared''', publication);
+            END IF;
+            CONTINUE;
+        END IF;
 
-    -- What cannot be altered, or what somebody else may rely on.
-    SELECT string_agg(what, '; ') INTO strangers FROM (
-        SELECT 'it publishes ALL TABLES' AS what WHERE existing.puballtables
-        UNION ALL
-        SELECT 'it also publishes table ' || prrelid::regclass FROM pg_publication_rel
-        WHERE prpubid = existing.oid AND prrelid <> outbox_table) AS s;
-    IF has_column_lists AND strangers IS NULL THEN
+        -- What cannot be altered, or what somebody else may rely on.
         SELECT string_agg(what, '; ') INTO strangers FROM (
-            SELECT 'it publishes all tables of schema ' || pnnspid::regnamespace AS what
-            FROM pg_publication_namespace WHERE pnpubid = existing.oid
+            SELECT 'it publishes ALL TABLES' AS what WHERE existing.puballtables
             UNION ALL
-            SELECT 'it has the row filter WHERE ' || pg_get_expr(prqual, prrelid) FROM pg_publication_rel
-            WHERE prpubid = existing.oid AND prqual IS NOT NULL) AS s;
-    END IF;
-    IF strangers IS NOT NULL THEN
-        RAISE EXCEPTION 'publication % exists and is not the one of the outbox alone', publication
-            USING ERRCODE = 'object_not_in_prerequisite_state',
-                  DETAIL = strangers,
-                  HINT = CASE WHEN EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = existing.oid
-                          AND prrelid = to_regclass('public.outbox_unpartitioned'))
-                      THEN 'The outbox was moved to partitions. When and how the former table leaves the publication is in '
-                          'docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox, step 3.'
-                      ELSE 'Take another name: SET outbox.publication_name = ''...'', and the same in '
-                          'publication.name of the connector. Do not drop a publication that a slot reads.' END;
-    END IF;
+            SELECT 'it also publishes table ' || prrelid::regclass FROM pg_publication_rel
+            WHERE prpubid = existing.oid AND prrelid <> outbox_table) AS s;
+        IF has_column_lists AND strangers IS NULL THEN
+            SELECT string_agg(what, '; ') INTO strangers FROM (
+                SELECT 'it publishes all tables of schema ' || pnnspid::regnamespace AS what
+                FROM pg_publication_namespace WHERE pnpubid = existing.oid
+                UNION ALL
+                SELECT 'it has the row filter WHERE ' || pg_get_expr(prqual, prrelid) FROM pg_publication_rel
+                WHERE prpubid = existing.oid AND prqual IS NOT NULL AND row_filter IS NULL) AS s;
+        END IF;
+        IF strangers IS NOT NULL THEN
+            RAISE EXCEPTION 'publication % exists and is not the one of the outbox alone', publication
+                USING ERRCODE = 'object_not_in_prerequisite_state',
+                      DETAIL = strangers,
+                      HINT = CASE WHEN EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = existing.oid
+                              AND prrelid = to_regclass('public.outbox_unpartitioned'))
+                          THEN 'The outbox was moved to partitions. When and how the former table leaves the publication is in '
+                              'docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox, step 3.'
+                          ELSE 'Take another name: SET outbox.publication_name = ''...'', and the same in '
+                              'publication.name of the connector. Do not drop a publication that a slot reads.' END;
+        END IF;
 
-    -- Altered only where something differs, so that applying this again takes no lock and writes no catalog row.
-    IF NOT existing.pubinsert OR existing.pubupdate OR existing.pubdelete OR existing.pubtruncate
-            OR NOT existing.pubviaroot THEN
-        EXECUTE format('ALTER PUBLICATION %I SET (publish = ''insert'', publish_via_partition_root = true)',
-            publication);
-    END IF;
-    IF has_column_lists THEN
-        SELECT coalesce(format('(%s)', string_agg(quote_ident(a.attname), ', ' ORDER BY a.attnum)
-                FILTER (WHERE a.attname IS NOT NULL)), '')
-            INTO current_list
-        FROM pg_publication_rel r
-        LEFT JOIN pg_attribute a ON a.attrelid = r.prrelid AND a.attnum = ANY (r.prattrs)
-        WHERE r.prpubid = existing.oid AND r.prattrs IS NOT NULL
-        HAVING count(*) > 0;
-        current_list := coalesce(current_list, '');
-    END IF;
-    SELECT oid INTO membership FROM pg_publication_rel WHERE prpubid = existing.oid;
-    IF current_list <> column_list OR membership IS NULL THEN
-        EXECUTE format('ALTER PUBLICATION %I SET TABLE %s %s', publication, outbox_table, column_list);
-        -- Other columns make another membership, with no event in between: upkeep must not take that for a gap.
-        UPDATE public.outbox_slot SET membership_oid = (SELECT oid FROM pg_publication_rel WHERE prpubid = existing.oid)
-        WHERE membership_oid = membership;
-    END IF;
+        -- Altered only where something differs, so that applying this again takes no lock and writes no catalog row.
+        IF NOT existing.pubinsert OR existing.pubupdate OR existing.pubdelete OR existing.pubtruncate
+                OR NOT existing.pubviaroot THEN
+            EXECUTE format('ALTER PUBLICATION %I SET (publish = ''insert'', publish_via_partition_root = true)',
+                publication);
+        END IF;
+        IF has_column_lists THEN
+            SELECT coalesce(format('(%s)', string_agg(quote_ident(a.attname), ', ' ORDER BY a.attnum)
+                    FILTER (WHERE a.attname IS NOT NULL)), '')
+                INTO current_list
+            FROM pg_publication_rel r
+            LEFT JOIN pg_attribute a ON a.attrelid = r.prrelid AND a.attnum = ANY (r.prattrs)
+            WHERE r.prpubid = existing.oid AND r.prattrs IS NOT NULL
+            HAVING count(*) > 0;
+            current_list := coalesce(current_list, '');
+            current_filter := (SELECT pg_get_expr(prqual, prrelid) FROM pg_publication_rel WHERE prpubid = existing.oid);
+        END IF;
+        SELECT oid INTO membership FROM pg_publication_rel WHERE prpubid = existing.oid;
+        IF current_filter IS DISTINCT FROM row_filter THEN
+            RAISE WARNING 'restoring the row filter of publication %. Run outboxctl verify to find skipped events.', publication;
+            membership := NULL;
+        END IF;
+        IF current_list <> column_list OR membership IS NULL THEN
+            EXECUTE format('ALTER PUBLICATION %I SET TABLE %s %s %s',
+                publication, outbox_table, column_list, 'WHERE (' || row_filter || ')');
+            -- Other columns make another membership, with no event in between: upkeep must not take that for a gap.
+            UPDATE public.outbox_slot SET membership_oid = (SELECT oid FROM pg_publication_rel WHERE prpubid = existing.oid)
+            WHERE membership_oid = membership;
+        END IF;
+    END LOOP;
 END
 $publication$;
 

@@ -45,76 +45,88 @@ BEGIN
         RAISE EXCEPTION 'table public.outbox_slot does not exist in database %', current_database()
             USING ERRCODE = 'undefined_table', HINT = 'Apply 20_outbox.sql first.';
     END IF;
-    IF NOT EXISTS (SELECT FROM pg_publication WHERE pubname = publication) THEN
-        RAISE EXCEPTION 'publication % does not exist in database %', publication, current_database()
-            USING ERRCODE = 'undefined_object',
-                  HINT = 'Apply 30_publication.sql first: a slot that is older than its publication is stuck.';
-    END IF;
-
-    SELECT * INTO existing FROM pg_replication_slots WHERE slot_name = slot;
-    IF FOUND THEN
-        CASE
-            WHEN existing.slot_type <> 'logical' THEN
-                problem := 'it is a physical slot';
-            WHEN existing.database <> current_database() THEN
-                problem := format('it belongs to database %s, not to %s', existing.database, current_database());
-            WHEN existing.plugin <> 'pgoutput' THEN
-                problem := format('its plugin is %s, not pgoutput', existing.plugin);
-            WHEN existing.temporary THEN
-                problem := 'it is temporary';
-            WHEN existing.wal_status = 'lost' THEN
-                problem := 'it is lost: the server has dropped WAL that it had not delivered';
-                remedy := 'See "When a slot is lost or gone" in sql/README.md.';
-            ELSE
-                NULL;
-        END CASE;
-        IF problem IS NOT NULL THEN
-            RAISE EXCEPTION 'slot % exists and cannot be used for the outbox', slot
-                USING ERRCODE = 'object_not_in_prerequisite_state',
-                      DETAIL = problem,
-                      HINT = coalesce(remedy, 'Take another name: SET outbox.slot_name = ''...'', and the same in '
-                          'slot.name of the connector.');
+    -- Once for each shard that 30_publication.sql has created, or else once.
+    FOR slot, publication IN
+        SELECT slot || coalesce(substr(pubname, length(publication) + 1), ''), coalesce(pubname, publication)
+        FROM (SELECT) AS once LEFT JOIN pg_publication ON regexp_replace(pubname, '_[0-9]+_of_[0-9]+$', '') = publication
+        ORDER BY 1
+    LOOP
+        IF publication ~ '_[0-9]+_of_[0-9]+$' AND slot <> publication THEN
+            RAISE EXCEPTION 'the slot of shard % cannot be named %', publication, slot
+                USING ERRCODE = 'invalid_parameter_value', HINT = 'Give outbox.slot_name the value of outbox.publication_name.';
         END IF;
-        IF has_failover AND lower(failover_setting) = 'on' THEN
-            IF NOT existing.failover THEN
-                RAISE WARNING 'slot % was made without failover and stays so', slot
-                    USING HINT = 'Over a replication connection: ALTER_REPLICATION_SLOT ' || slot || ' (FAILOVER true)';
+        IF NOT EXISTS (SELECT FROM pg_publication WHERE pubname = publication) THEN
+            RAISE EXCEPTION 'publication % does not exist in database %', publication, current_database()
+                USING ERRCODE = 'undefined_object',
+                      HINT = 'Apply 30_publication.sql first: a slot that is older than its publication is stuck.';
+        END IF;
+
+        SELECT * INTO existing FROM pg_replication_slots WHERE slot_name = slot;
+        IF FOUND THEN
+            CASE
+                WHEN existing.slot_type <> 'logical' THEN
+                    problem := 'it is a physical slot';
+                WHEN existing.database <> current_database() THEN
+                    problem := format('it belongs to database %s, not to %s', existing.database, current_database());
+                WHEN existing.plugin <> 'pgoutput' THEN
+                    problem := format('its plugin is %s, not pgoutput', existing.plugin);
+                WHEN existing.temporary THEN
+                    problem := 'it is temporary';
+                WHEN existing.wal_status = 'lost' THEN
+                    problem := 'it is lost: the server has dropped WAL that it had not delivered';
+                    remedy := 'See "When a slot is lost or gone" in sql/README.md.';
+                ELSE
+                    NULL;
+            END CASE;
+            IF problem IS NOT NULL THEN
+                RAISE EXCEPTION 'slot % exists and cannot be used for the outbox', slot
+                    USING ERRCODE = 'object_not_in_prerequisite_state',
+                          DETAIL = problem,
+                          HINT = coalesce(remedy, 'Take another name: SET outbox.slot_name = ''...'', and the same in '
+                              'slot.name of the connector.');
+            END IF;
+            IF has_failover AND lower(failover_setting) = 'on' THEN
+                IF NOT existing.failover THEN
+                    RAISE WARNING 'slot % was made without failover and stays so', slot
+                        USING HINT = 'Over a replication connection: ALTER_REPLICATION_SLOT ' || slot || ' (FAILOVER true)';
+                END IF;
+            END IF;
+            CONTINUE;
+        END IF;
+
+        IF EXISTS (SELECT FROM public.outbox_slot WHERE slot_name = slot) THEN
+            RAISE EXCEPTION 'slot % is registered in public.outbox_slot and does not exist', slot
+                USING ERRCODE = 'object_not_in_prerequisite_state',
+                      DETAIL = 'Events that it had not delivered are still in the outbox. A new slot would not see them.',
+                      HINT = 'See "When a slot is lost or gone" in sql/README.md.';
+        END IF;
+        IF current_setting('wal_level') <> 'logical' THEN
+            RAISE EXCEPTION 'wal_level is %, a logical slot needs logical', current_setting('wal_level')
+                USING ERRCODE = 'object_not_in_prerequisite_state',
+                      HINT = 'ALTER SYSTEM SET wal_level = logical, then restart the server. '
+                          'For tests that publish nothing, SET outbox.replication = off.';
+        END IF;
+
+        SELECT string_agg(pid::text, ', ') INTO writers
+        FROM pg_stat_activity WHERE backend_xid IS NOT NULL AND pid <> pg_backend_pid();
+        IF writers IS NOT NULL THEN
+            RAISE NOTICE 'making slot % waits for the open transactions of pid %', slot, writers;
+        END IF;
+        -- In a statement of its own: outbox_cdc, who may run this script, must not read the rows.
+        IF has_table_privilege('public.outbox', 'SELECT') AND NOT EXISTS (SELECT FROM pg_publication
+                WHERE pubname = publication AND obj_description(oid, 'pg_publication') = 'resharding: prepared') THEN
+            IF EXISTS (SELECT FROM public.outbox) THEN
+                RAISE WARNING 'rows that are in public.outbox already come before slot % and will not be published', slot
+                    USING HINT = 'To publish them, see step 3 of docs/how-to/recover-a-slot.md#without-outboxctl.';
             END IF;
         END IF;
-        RETURN;
-    END IF;
-
-    IF EXISTS (SELECT FROM public.outbox_slot WHERE slot_name = slot) THEN
-        RAISE EXCEPTION 'slot % is registered in public.outbox_slot and does not exist', slot
-            USING ERRCODE = 'object_not_in_prerequisite_state',
-                  DETAIL = 'Events that it had not delivered are still in the outbox. A new slot would not see them.',
-                  HINT = 'See "When a slot is lost or gone" in sql/README.md.';
-    END IF;
-    IF current_setting('wal_level') <> 'logical' THEN
-        RAISE EXCEPTION 'wal_level is %, a logical slot needs logical', current_setting('wal_level')
-            USING ERRCODE = 'object_not_in_prerequisite_state',
-                  HINT = 'ALTER SYSTEM SET wal_level = logical, then restart the server. '
-                      'For tests that publish nothing, SET outbox.replication = off.';
-    END IF;
-
-    SELECT string_agg(pid::text, ', ') INTO writers
-    FROM pg_stat_activity WHERE backend_xid IS NOT NULL AND pid <> pg_backend_pid();
-    IF writers IS NOT NULL THEN
-        RAISE NOTICE 'making slot % waits for the open transactions of pid %', slot, writers;
-    END IF;
-    -- In a statement of its own: outbox_cdc, who may run this script, must not read the rows.
-    IF has_table_privilege('public.outbox', 'SELECT') THEN
-        IF EXISTS (SELECT FROM public.outbox) THEN
-            RAISE WARNING 'rows that are in public.outbox already come before slot % and will not be published', slot
-                USING HINT = 'To publish them, see step 3 of docs/how-to/recover-a-slot.md#without-outboxctl.';
+        IF has_failover THEN
+            EXECUTE 'SELECT pg_create_logical_replication_slot($1, ''pgoutput'', failover => $2)'
+                USING slot, lower(failover_setting) = 'on';
+        ELSE
+            PERFORM pg_create_logical_replication_slot(slot, 'pgoutput');
         END IF;
-    END IF;
-    IF has_failover THEN
-        EXECUTE 'SELECT pg_create_logical_replication_slot($1, ''pgoutput'', failover => $2)'
-            USING slot, lower(failover_setting) = 'on';
-    ELSE
-        PERFORM pg_create_logical_replication_slot(slot, 'pgoutput');
-    END IF;
+    END LOOP;
 END
 $slot$;
 

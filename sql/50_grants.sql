@@ -27,28 +27,35 @@ BEGIN
         RAISE WARNING 'outbox.replication is off: no connector will publish the events in public.outbox';
         RETURN;
     END IF;
-    SELECT * INTO existing FROM pg_replication_slots WHERE slot_name = slot;
-    IF NOT FOUND THEN
-        problem := 'it does not exist';
-    ELSIF existing.slot_type <> 'logical' OR existing.plugin <> 'pgoutput' THEN
-        problem := format('it is a %s slot with plugin %s, not a logical one with pgoutput',
-            existing.slot_type, coalesce(existing.plugin, 'none'));
-    ELSIF existing.database <> current_database() THEN
-        problem := format('it belongs to database %s, not to %s', existing.database, current_database());
-    ELSIF existing.wal_status = 'lost' THEN
-        problem := 'it is lost';
-    END IF;
-    IF problem IS NOT NULL THEN
-        RAISE EXCEPTION 'nobody may write to the outbox yet: slot % is not ready', slot
-            USING ERRCODE = 'object_not_in_prerequisite_state',
-                  DETAIL = problem,
-                  HINT = 'Apply 40_slot.sql first. What is written before the slot exists is never published.';
-    END IF;
+    -- Once for each shard that 30_publication.sql has created, or else once.
+    FOR slot, publication IN
+        SELECT slot || coalesce(substr(pubname, length(publication) + 1), ''), coalesce(pubname, publication)
+        FROM (SELECT) AS once LEFT JOIN pg_publication ON regexp_replace(pubname, '_[0-9]+_of_[0-9]+$', '') = publication
+        ORDER BY 1
+    LOOP
+        SELECT * INTO existing FROM pg_replication_slots WHERE slot_name = slot;
+        IF NOT FOUND THEN
+            problem := 'it does not exist';
+        ELSIF existing.slot_type <> 'logical' OR existing.plugin <> 'pgoutput' THEN
+            problem := format('it is a %s slot with plugin %s, not a logical one with pgoutput',
+                existing.slot_type, coalesce(existing.plugin, 'none'));
+        ELSIF existing.database <> current_database() THEN
+            problem := format('it belongs to database %s, not to %s', existing.database, current_database());
+        ELSIF existing.wal_status = 'lost' THEN
+            problem := 'it is lost';
+        END IF;
+        IF problem IS NOT NULL THEN
+            RAISE EXCEPTION 'nobody may write to the outbox yet: slot % is not ready', slot
+                USING ERRCODE = 'object_not_in_prerequisite_state',
+                      DETAIL = problem,
+                      HINT = 'Apply 40_slot.sql first. What is written before the slot exists is never published.';
+        END IF;
 
-    INSERT INTO public.outbox_slot AS registered (slot_name, publication_name, registered_lsn)
-    VALUES (slot, publication, existing.confirmed_flush_lsn)
-    ON CONFLICT (slot_name) DO UPDATE SET publication_name = excluded.publication_name
-        WHERE registered.publication_name <> excluded.publication_name;
+        INSERT INTO public.outbox_slot AS registered (slot_name, publication_name, registered_lsn)
+        VALUES (slot, publication, existing.confirmed_flush_lsn)
+        ON CONFLICT (slot_name) DO UPDATE SET publication_name = excluded.publication_name
+            WHERE registered.publication_name <> excluded.publication_name;
+    END LOOP;
 END
 $register$;
 

@@ -40,6 +40,12 @@ BEGIN
         RETURN;
     END IF;
 
+    IF EXISTS (SELECT FROM pg_publication p JOIN pg_publication_rel ON prpubid = p.oid
+            WHERE prrelid = to_regclass('public.outbox') AND pubname ~ '_[0-9]+_of_[0-9]+$') THEN
+        RAISE EXCEPTION 'public.outbox has shards, and every shard would deliver each table-free event'
+            USING ERRCODE = 'object_not_in_prerequisite_state', HINT = 'Leave outbox.table_free off.';
+    END IF;
+
     -- For text and for bytea; 17 and newer have one more parameter.
     FOR emitter IN
         SELECT oid::regprocedure FROM pg_proc

@@ -67,7 +67,7 @@ BEGIN
         $list$,
         CASE WHEN has_column_lists THEN $columns$(SELECT ' (' || string_agg(quote_ident(attname), ', ' ORDER BY attnum)
             || ')' FROM pg_attribute WHERE attrelid = r.prrelid AND attnum = ANY (r.prattrs))$columns$ ELSE 'NULL' END,
-        CASE WHEN has_column_lists THEN $filter$' WHERE ' || pg_get_expr(r.prqual, r.prrelid)$filter$ ELSE 'NULL' END)
+        CASE WHEN has_column_lists THEN $filter$' WHERE (' || pg_get_expr(r.prqual, r.prrelid) || ')'$filter$ ELSE 'NULL' END)
     LOOP
         EXECUTE statement;
     END LOOP;

@@ -33,7 +33,9 @@ final class ScriptSource {
     static final List<String> MIGRATIONS = List.of(
             "migrations/inbox_keyed_by_message_id.sql",
             "migrations/outbox_to_partitions_1_prepare.sql",
-            "migrations/outbox_to_partitions_2_swap.sql");
+            "migrations/outbox_to_partitions_2_swap.sql",
+            "migrations/reshard_1_switch.sql",
+            "migrations/reshard_2_retire.sql");
 
     private static final Pattern NUMBERED = Pattern.compile("\\d+_\\w+\\.sql");
 

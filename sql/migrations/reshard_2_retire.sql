@@ -1,0 +1,50 @@
+-- Drops the slots and publications that reshard_1_switch.sql closed, once their events are delivered. Before the switch it drops
+-- the prepared ones, which cancels the change. PostgreSQL 15 to 18. Applied again it does nothing. See docs/how-to/scale-out.md.
+--
+-- Settings: outbox.publication_name, as in 30_publication.sql.
+-- Run as:   the role that applied the scripts.
+
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
+
+DO $retire$
+DECLARE
+    base constant text := coalesce(nullif(current_setting('outbox.publication_name', true), ''), 'outbox');
+    retired name[];
+    problems text;
+BEGIN
+    PERFORM pg_advisory_xact_lock(hashtextextended('outbox upkeep', 0));
+    PERFORM public.outbox_look_at_slots();
+    SELECT array_agg(pubname), string_agg('slot ' || pubname || CASE
+            WHEN closed_at IS NOT NULL AND r.owes_events THEN ' may have skipped events: run outboxctl slot recreate '
+                '--replay-since for each new slot, then delete this one from public.outbox_slot'
+            WHEN closed_at > s.confirmed_flush_lsn AND r.slot_name IS NOT NULL
+                THEN format(' has not confirmed %s: let its connector run', closed_at)
+            WHEN s.active THEN ' is in use: stop its connector' END, '; ') INTO retired, problems
+    FROM pg_publication p
+    CROSS JOIN obj_description(p.oid, 'pg_publication') AS note
+    CROSS JOIN CAST(substring(note FROM '^resharding: closed at (.*)') AS pg_lsn) AS closed_at
+    LEFT JOIN public.outbox_slot r ON r.slot_name = pubname
+    LEFT JOIN pg_replication_slots s ON s.slot_name = pubname AND s.database = current_database()
+    WHERE regexp_replace(pubname, '_[0-9]+_of_[0-9]+$', '') = base AND note LIKE 'resharding: %';
+    IF problems IS NOT NULL THEN
+        RAISE EXCEPTION 'the former slots of publication % are still needed', base
+            USING ERRCODE = 'object_not_in_prerequisite_state', DETAIL = problems,
+                  HINT = 'Nothing has changed. Fix this and apply the script again.';
+    ELSIF retired IS NULL THEN
+        RETURN;
+    END IF;
+
+    DELETE FROM public.outbox_slot WHERE slot_name = ANY (retired);
+    PERFORM set_config('outbox.allow_publication_drop', 'on', true);
+    EXECUTE 'DROP PUBLICATION ' || (SELECT string_agg(quote_ident(name), ', ') FROM unnest(retired) AS name);
+    PERFORM set_config('outbox.allow_publication_drop', 'off', true);
+    -- Last, because a rollback does not undo it.
+    PERFORM pg_drop_replication_slot(slot_name) FROM pg_replication_slots
+    WHERE slot_name = ANY (retired) AND database = current_database();
+    RAISE NOTICE 'dropped slot and publication %', array_to_string(retired, ', ');
+END
+$retire$;
+
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;
