@@ -70,6 +70,7 @@ class DeadLettersIT extends OperatedPipeline {
 
         assertThat(json(3, "deadletters list --limit=2").findValuesAsText("id"))
                 .containsExactly(unwanted.toString(), first.toString());
+        assertThat(run(3, "deadletters list").output()).containsPattern("^POSITION +TIME +STATE +REASON +ID");
         assertThat(run(0, "deadletters show " + first).output())
                 .contains("TOPIC_ILLEGAL")
                 .doesNotContain("secret");

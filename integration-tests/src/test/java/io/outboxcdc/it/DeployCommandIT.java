@@ -66,9 +66,11 @@ class DeployCommandIT {
                 .with("snapshot.mode", "sometimes")
                 .with("hartbeat.interval.ms", "1000");
 
-        String refusal = refusal("nowhere", bad);
+        Outboxctl run = run("nowhere", bad);
 
-        assertThat(refusal)
+        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(REFUSED);
+        assertThat(run.output()).doesNotContain("+ slot.name=");
+        assertThat(run.errors())
                 .contains(
                         "[errors.tolerance] ",
                         "[database.password] a secret in clear",

@@ -2,6 +2,8 @@ package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.stack.PostgresAddress;
 import org.apache.kafka.clients.admin.Admin;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,6 +75,23 @@ class DoctorCommandIT {
                 .as("existing topic")
                 .isEqualTo("outbox.event.probe");
         assertThat(doctor("--connector=other").at("/findings/0/code").asText()).isEqualTo("CONNECTOR_MISSING");
+    }
+
+    @Test
+    void theDatabaseIsCheckedWhileConnectIsDown() throws Exception {
+        HttpServer down = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        down.createContext("/", HttpExchange::close);
+        down.start();
+        apply("sql", "ALTER PUBLICATION outbox SET (publish = 'truncate')");
+        try {
+            assertThat(doctor("--connect-url=127.0.0.1:" + down.getAddress().getPort())
+                            .findValuesAsText("code"))
+                    .contains("KAFKA_CONNECT", "PUBLICATION_WITHOUT_INSERTS")
+                    .doesNotContain("SLOT_ACTIVE");
+        } finally {
+            down.stop(0);
+            apply("sql", "ALTER PUBLICATION outbox SET (publish = 'insert')");
+        }
     }
 
     @ParameterizedTest(name = "{0}")

@@ -10,6 +10,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,10 +54,31 @@ class InitCommandIT {
         assertThat(edited).content().contains("billing_outbox");
     }
 
+    @Test
+    void shardsDifferOnlyInTheirNames(@TempDir Path folder) throws Exception {
+        assertThat(init(folder, "--name=billing", "--shards=2", "--format=cloudevents"))
+                .isZero();
+
+        assertThat(Files.readString(folder.resolve("connector-1-of-2.json"))).contains("\"/billing\"");
+        List<String> second = new ArrayList<>(Files.readAllLines(folder.resolve("connector-2-of-2.json")));
+        second.removeAll(Files.readAllLines(folder.resolve("connector-1-of-2.json")));
+        assertThat(second)
+                .map(line -> line.replaceAll("[ \",]", ""))
+                .containsExactlyInAnyOrder(
+                        "name:billing-2-of-2",
+                        "topic.prefix:billing-2-of-2",
+                        "slot.name:billing_outbox_2_of_2",
+                        "publication.name:billing_outbox_2_of_2");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "--name=a;b",
+                "--name=a_b",
+                "--name=a-1-of-2",
+                "--name=a --shards=0",
+                "--name=a --shards=65",
                 "--name=a --format=xml",
                 "--name=a --table=o'x",
                 "--name=a --schema=s --table=t.o",

@@ -50,6 +50,24 @@ class SlotRecoverIT extends OperatedPipeline {
     }
 
     @Test
+    void aDiscardedDeadLetterIsReplayedOnlyIfItsRowWasWrittenAgain() throws Exception {
+        OutboxRow invalid = OutboxRow.of("discarded").key(" ");
+        outbox.insertUnchecked(invalid);
+        UUID corrected = outbox.insertUnchecked(invalid);
+        delivered(OutboxRow.of("discarded"));
+        run(0, "deadletters discard --all --yes");
+        dropSlot(NAME, NAME);
+        outbox.dropAllChecks();
+        outbox.execute("WITH old AS (DELETE FROM outbox WHERE id = '" + corrected
+                + "' RETURNING *) INSERT INTO outbox SELECT id, aggregate_type, 'new', event_type, payload FROM old");
+
+        assertThat(json(0, "slot recover --yes").path("replayed").asInt()).isOne();
+
+        assertThat(topics.idsOf("outbox.event.discarded")).endsWith(corrected);
+        run(0, "deadletters list");
+    }
+
+    @Test
     void anIntactSlotIsKept() throws Exception {
         delivered(OutboxRow.of("intact"));
         stop(NAME, NAME);

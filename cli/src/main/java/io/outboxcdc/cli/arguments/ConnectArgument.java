@@ -65,7 +65,7 @@ public final class ConnectArgument {
 
     /** Reads all connectors, and the offset of this one. */
     public ConnectReader reader(String connector) {
-        return new ConnectReader(target(connector, Map.of()), PATIENCE);
+        return new ConnectReader(target(Set.of(connector), Map.of()), PATIENCE);
     }
 
     public ConnectClient client() {
@@ -79,8 +79,8 @@ public final class ConnectArgument {
     }
 
     /** This cluster as the monitor samples it. */
-    public ConnectTarget target(String connector, Map<String, String> kafka) {
-        return new ConnectTarget("main", url(), user(), password(), Set.of(connector), kafka, List.of());
+    public ConnectTarget target(Set<String> connectors, Map<String, String> kafka) {
+        return new ConnectTarget("main", url(), user(), password(), connectors, kafka, List.of());
     }
 
     private Optional<Setting> setting() {

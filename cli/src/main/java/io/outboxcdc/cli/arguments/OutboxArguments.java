@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.arguments;
 
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.tables.OutboxTables;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +22,7 @@ public final class OutboxArguments {
     @Option(
             names = "--slot",
             paramLabel = "SLOT",
-            description = "Replication slot; repeatable (default: the connector's, or outbox).")
+            description = "Replication slot; repeatable (default: the connector's, or outbox, with all its shards).")
     private List<String> slots = new ArrayList<>();
 
     public OutboxTables read() {
@@ -29,6 +30,6 @@ public final class OutboxArguments {
     }
 
     public List<String> slots(OutboxTables outbox) {
-        return slots.isEmpty() ? List.of(outbox.slot()) : slots;
+        return slots.isEmpty() ? List.of(Shard.of(outbox.slot()).base()) : slots;
     }
 }

@@ -56,7 +56,7 @@ public final class PipelineArguments {
         try {
             return Optional.of(routing(
                     connect.client()
-                            .config(name)
+                            .pipelineConfig(name)
                             .orElseThrow(() -> new CommandFailure(
                                     "There is no connector " + name + " at " + connect.url() + ". Check --connector.")),
                     "Connector " + name));

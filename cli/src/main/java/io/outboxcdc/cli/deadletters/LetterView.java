@@ -16,6 +16,10 @@ record LetterView(
         String position,
         String timestamp) {
 
+    private static final String COLUMNS = "%-10s %-24s  %-10s  %-20s %s";
+
+    static final String HEADINGS = COLUMNS.formatted("POSITION", "TIME", "STATE", "REASON", "ID");
+
     static LetterView of(DeadLetterReader.Entry entry) {
         DeadLetter letter = entry.letter();
         return new LetterView(
@@ -30,7 +34,6 @@ record LetterView(
     }
 
     String line() {
-        return "%-10s %-24s  %-10s  %-20s %s"
-                .formatted(position, timestamp, state, reason, id.isEmpty() ? "(no id)" : id);
+        return COLUMNS.formatted(position, timestamp, state, reason, id.isEmpty() ? "(no id)" : id);
     }
 }

@@ -55,6 +55,9 @@ final class ListLettersCommand extends LetterCommand {
         output.put("unresolved", unresolved);
         output.put("reasons", reasons);
         output.put("letters", letters);
+        if (!letters.isEmpty() && !output.isJson()) {
+            output.say(LetterView.HEADINGS);
+        }
         limit.print(output, letters.stream().map(LetterView::line).toList(), matched.get());
         output.say("Unresolved dead letters " + source.scope() + ": " + unresolved);
         reasons.forEach((reason, count) -> output.say("  " + reason + ": " + count));

@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.deadletters;
 
-import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.ShardReader;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.tables.Sql;
@@ -139,14 +140,11 @@ final class RedriveCommand extends LetterCommand {
     }
 
     private void requireSlot(LetterSource source) throws SQLException {
-        String name = slot == null ? source.outbox().slot() : slot;
-        if (!source.tables().stream().allMatch(Corrections::isRelayed)
-                && new CatalogReader(source.connection())
-                        .slot(name)
-                        .filter(found -> !found.lost())
-                        .isEmpty()) {
+        String name = slot == null ? Shard.of(source.outbox().slot()).base() : slot;
+        List<String> lost = new ShardReader(source.connection()).lostSlots(List.of(name));
+        if (!source.tables().stream().allMatch(Corrections::isRelayed) && !lost.isEmpty()) {
             throw new CommandFailure(
-                    "Slot " + name
+                    "Slot " + String.join(", ", lost)
                             + " is lost or missing, so a redrive would not be delivered. Check --connector, or run outboxctl slot recover.");
         }
     }

@@ -1,11 +1,13 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.deploy.Deployment.Review;
 import io.outboxcdc.service.TextFile;
 import io.outboxcdc.stack.PostgresAddress;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Brings a connector to a Connect cluster. */
 @Command(
@@ -42,7 +45,14 @@ public final class DeployCommand implements Callable<Integer> {
             index = "0",
             paramLabel = "FILE",
             description = "The configuration, as PUT /connectors/NAME/config or POST /connectors take it.")
-    private Path file = Path.of("");
+    private Path firstFile = Path.of("");
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "MORE",
+            description =
+                    "More configurations, such as those of the other shards. All are checked before any is deployed.")
+    private List<Path> moreFiles = new ArrayList<>();
 
     @Mixin
     private ConnectArgument connect = new ConnectArgument();
@@ -88,25 +98,61 @@ public final class DeployCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        ConnectorFile read = read();
-        Wanted wanted = new Wanted(
+        List<Wanted> all = Stream.concat(Stream.of(firstFile), moreFiles.stream())
+                .map(this::wanted)
+                .toList();
+        if (all.stream().map(Wanted::name).distinct().count() < all.size()) {
+            throw UsageError.of(
+                    command, "several files have the same connector name. Give each a \"name\", and omit --connector.");
+        }
+        if (dryRun && !connect.isGiven()) {
+            all.forEach(wanted -> tell(
+                    wanted,
+                    Deployment.reviewAlone(wanted),
+                    "only the file was checked; pass --connect-url to check the worker too"));
+            return 0;
+        }
+        awaitParts(all.get(0).database());
+        if (all.size() > 1) {
+            for (Wanted wanted : all) {
+                Review review = deployment(wanted).review();
+                if (!isKept(review)) {
+                    refuse(wanted, problems(review));
+                }
+            }
+        }
+        for (Wanted wanted : all) {
+            deploy(wanted, deployment(wanted));
+        }
+        return 0;
+    }
+
+    private Wanted wanted(Path file) {
+        ConnectorFile read = read(file);
+        return new Wanted(
                 Optional.ofNullable(connector).or(read::name).orElse("outbox"),
                 read.settings(),
                 database.isGiven() ? Optional.of(database.address()) : Optional.empty(),
                 kafka.areGiven() ? Optional.of(kafka.client()) : Optional.empty(),
                 accepted);
-        if (dryRun && !connect.isGiven()) {
-            tell(
-                    wanted,
-                    Deployment.reviewAlone(wanted),
-                    "only the file was checked; pass --connect-url to check the worker too");
-            return 0;
-        }
-        awaitParts(wanted.database());
-        return deploy(wanted, new Deployment(connect.rest(), connect.reader(wanted.name()), wanted));
     }
 
-    private int deploy(Wanted wanted, Deployment deployment) throws InterruptedException {
+    private Deployment deployment(Wanted wanted) {
+        return new Deployment(connect.rest(), connect.reader(wanted.name()), wanted);
+    }
+
+    private boolean isKept(Review review) {
+        return keepExisting && review.existing().isPresent() && !review.mayBeHalfDeployed();
+    }
+
+    /** Shards are deployed one after the other, so a missing one is only a note. */
+    private static List<Finding> problems(Review review) {
+        return review.problems().stream()
+                .map(found -> found.code().equals(Checks.SHARD_WITHOUT_CONNECTOR) ? found.accepted() : found)
+                .toList();
+    }
+
+    private void deploy(Wanted wanted, Deployment deployment) throws InterruptedException {
         PrintWriter out = command.commandLine().getOut();
         Review review = deployment.review();
         if (review.isWhole()) {
@@ -116,15 +162,20 @@ public final class DeployCommand implements Callable<Integer> {
                                     + (found.failedTasks().isEmpty() ? "" : ", and its task has FAILED"))
                             .orElse("is new"));
         }
-        review.changes().forEach(change -> out.println("  " + change));
-        if (keepExisting && review.existing().isPresent() && !review.mayBeHalfDeployed()) {
+        List<Finding> problems = problems(review);
+        // Every setting of a new connector is a change, and the list would bury a refusal or the other connectors.
+        if (review.existing().isPresent()
+                || (moreFiles.isEmpty() && problems.stream().noneMatch(Finding::blocksDeployment))) {
+            review.changes().forEach(change -> out.println("  " + change));
+        }
+        if (isKept(review)) {
             out.println("Connector " + wanted.name() + " stays as it is."
                     + (review.changes().isEmpty()
                             ? ""
                             : " The file differs, as shown; without --keep-existing it is deployed."));
-            return 0;
+            return;
         }
-        tell(wanted, review.problems(), notLookedAt(wanted));
+        tell(wanted, problems, notLookedAt(wanted));
         boolean unchanged = review.changes().isEmpty()
                 && review.existing().map(deployment::isStreaming).orElse(false);
         if (unchanged) {
@@ -132,7 +183,7 @@ public final class DeployCommand implements Callable<Integer> {
         }
         if (dryRun) {
             out.println("Nothing was done.");
-            return 0;
+            return;
         }
         if (!unchanged) {
             tell(wanted, deployment.apply(review), "");
@@ -146,7 +197,6 @@ public final class DeployCommand implements Callable<Integer> {
         }
         tell(wanted, unseen, "");
         out.println("Connector " + wanted.name() + (unseen.isEmpty() ? " delivers." : " runs."));
-        return 0;
     }
 
     private static String notLookedAt(Wanted wanted) {
@@ -172,7 +222,7 @@ public final class DeployCommand implements Callable<Integer> {
         refuse(wanted, problems);
     }
 
-    private ConnectorFile read() {
+    private ConnectorFile read(Path file) {
         try {
             return ConnectorFile.parse(TextFile.read(file));
         } catch (IOException e) {

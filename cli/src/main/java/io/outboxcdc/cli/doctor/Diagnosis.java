@@ -7,6 +7,7 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.deploy.Deployment;
 import io.outboxcdc.cli.deploy.Wanted;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The findings of {@code deploy} for an unchanged configuration, plus the connector's state. */
@@ -41,17 +43,39 @@ record Diagnosis(Pipeline pipeline, List<Finding> findings) {
         return new Diagnosis(pipeline, findings);
     }
 
-    static Diagnosis ofDeployed(ConnectArgument connect, Wanted target, boolean awaitProgress, Consumer<String> status)
+    /** One for each deployed connector that the target's name stands for. */
+    static List<Diagnosis> ofShards(
+            ConnectArgument connect, Wanted target, boolean awaitProgress, Consumer<String> status)
             throws InterruptedException {
         Reading<Map<String, ConnectorFacts>> all = connect.reader(target.name()).read();
-        Optional<ConnectorFacts> found = all.value().map(connectors -> connectors.get(target.name()));
-        if (found.isEmpty()) {
-            return new Diagnosis(Pipeline.of(Map.of()), List.of(missing(target.name(), all)));
+        List<Diagnosis> diagnoses = new ArrayList<>();
+        for (ConnectorFacts found : new TreeMap<>(all.value().orElse(Map.of())).values()) {
+            if (found.name().equals(target.name())
+                    || Shard.of(found.name()).base().equals(target.name())) {
+                diagnoses.add(ofDeployed(connect, found, target, awaitProgress, status));
+            }
         }
+        if (diagnoses.isEmpty()) {
+            List<Finding> findings = new ArrayList<>(List.of(missing(target.name(), all)));
+            if (all.value().isEmpty()) {
+                findings.addAll(WithoutConnect.check(target));
+            }
+            diagnoses.add(new Diagnosis(Pipeline.of(Map.of()), findings));
+        }
+        return diagnoses;
+    }
+
+    private static Diagnosis ofDeployed(
+            ConnectArgument connect,
+            ConnectorFacts found,
+            Wanted target,
+            boolean awaitProgress,
+            Consumer<String> status)
+            throws InterruptedException {
         Wanted deployed =
-                new Wanted(target.name(), found.get().config(), target.database(), target.kafka(), target.accepted());
-        Deployment deployment = new Deployment(connect.rest(), connect.reader(target.name()), deployed);
-        List<Finding> findings = new ArrayList<>(state(found.get()).stream().toList());
+                new Wanted(found.name(), found.config(), target.database(), target.kafka(), target.accepted());
+        Deployment deployment = new Deployment(connect.rest(), connect.reader(found.name()), deployed);
+        List<Finding> findings = new ArrayList<>(state(found).stream().toList());
         try {
             Deployment.Review review = deployment.review();
             findings.addAll(review.problems());
@@ -85,7 +109,7 @@ record Diagnosis(Pipeline pipeline, List<Finding> findings) {
                                 "KAFKA_CONNECT",
                                 "worker",
                                 all.reason().orElse(""),
-                                "Start the worker, or correct --connect-url. --connector-config FILE checks the rest without it."));
+                                "Start the worker, or correct --connect-url. --connector-config FILE also checks the settings and topics without it."));
     }
 
     private static Optional<Finding> state(ConnectorFacts connector) {

@@ -47,7 +47,10 @@ public final class DoctorCommand implements Callable<Integer> {
     @Mixin
     private ConnectArgument connect = new ConnectArgument();
 
-    @Option(names = "--connector", paramLabel = "NAME", description = "The connector to check (default: outbox).")
+    @Option(
+            names = "--connector",
+            paramLabel = "NAME",
+            description = "The connector to check, with its shards (default: outbox).")
     private String connector = "outbox";
 
     @Option(
@@ -68,7 +71,7 @@ public final class DoctorCommand implements Callable<Integer> {
             fallbackValue = "probe",
             paramLabel = "TYPE",
             description =
-                    "If no error is found, insert one event of this aggregate type (default: probe) and wait for it in"
+                    "If no error is found, insert one event of this aggregate type (default: probe) per shard and wait for it in"
                             + " Kafka. Consumers of its topic receive it.")
     private @Nullable String probe;
 
@@ -89,14 +92,19 @@ public final class DoctorCommand implements Callable<Integer> {
                 database.isGiven() || probe != null ? Optional.of(database.address()) : Optional.empty(),
                 kafka.areGiven() || probe != null ? Optional.of(kafka.client()) : Optional.empty(),
                 accepted);
-        Diagnosis diagnosis = file == null
-                ? Diagnosis.ofDeployed(connect, target, probe == null, output::say)
-                : Diagnosis.ofFile(target);
-        List<Finding> findings = new ArrayList<>(target.judge(diagnosis.findings()));
-        if (probe != null && findings.stream().noneMatch(Finding::blocksDeployment)) {
-            new Probe(diagnosis.pipeline(), database.address(), kafka.client(), output)
-                    .send(probe)
-                    .ifPresent(findings::add);
+        List<Diagnosis> diagnoses = file == null
+                ? Diagnosis.ofShards(connect, target, probe == null, output::say)
+                : List.of(Diagnosis.ofFile(target));
+        List<Finding> findings = new ArrayList<>(target.judge(diagnoses.stream()
+                .flatMap(each -> each.findings().stream())
+                .distinct()
+                .toList()));
+        for (Diagnosis diagnosis : diagnoses) {
+            if (probe != null && findings.stream().noneMatch(Finding::blocksDeployment)) {
+                new Probe(diagnosis.pipeline(), database.address(), kafka.client(), output)
+                        .send(probe)
+                        .ifPresent(findings::add);
+            }
         }
         findings.sort(Comparator.comparing(Finding::severity));
         findings.forEach(finding -> output.say(finding.severity() + " " + finding));

@@ -6,8 +6,10 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.cli.topics.TopicReading;
 import io.outboxcdc.stack.PostgresAddress;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -27,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** Sends one event through the pipeline. The row stays in the outbox, so that {@code verify} can account for the record. */
@@ -52,7 +53,7 @@ record Probe(Pipeline pipeline, PostgresAddress database, Properties kafka, Comm
             }
             consumer.assign(partitions(consumer, topic.get()));
             consumer.endOffsets(consumer.assignment()).forEach(consumer::seek);
-            String marker = UUID.randomUUID().toString();
+            String marker = marker(connection);
             insert(connection, table.orElseThrow(), router.orElseThrow(), type, marker);
             return await(consumer, topic.get(), marker);
         } catch (SQLException e) {
@@ -68,9 +69,20 @@ record Probe(Pipeline pipeline, PostgresAddress database, Properties kafka, Comm
         }
     }
 
+    private Shard shard() {
+        return Shard.of(pipeline.slot().orElse(""));
+    }
+
+    /** A random key that belongs to this connector's shard. */
+    private String marker(Connection connection) throws SQLException {
+        String keys = "(SELECT gen_random_uuid()::text FROM generate_series(1, 10000)) AS keys (" + Shard.KEY + ")";
+        return Sql.texts(connection, "SELECT * FROM " + keys + " WHERE " + shard().filter() + " LIMIT 1")
+                .get(0);
+    }
+
     private Optional<Finding> await(KafkaConsumer<String, String> consumer, String topic, String marker)
             throws InterruptedException {
-        output.say("Waiting up to " + LIMIT.toSeconds() + " s for the probe in " + topic);
+        output.say("Waiting up to " + LIMIT.toSeconds() + " s for the " + shard().connector("probe") + " in " + topic);
         long start = System.nanoTime();
         while (System.nanoTime() - start < LIMIT.toNanos()) {
             if (consumer.assignment().isEmpty()) {
@@ -84,7 +96,7 @@ record Probe(Pipeline pipeline, PostgresAddress database, Properties kafka, Comm
                     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
                     output.say("The probe arrived after " + millis + " ms.");
                     output.put(
-                            "probe",
+                            shard().connector("probe"),
                             Map.of(
                                     "topic",
                                     topic,

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.find;
 
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.OutboxArguments;
@@ -97,7 +98,9 @@ public final class FindCommand implements Callable<Integer> {
                 database.address().jdbcUrl(),
                 outbox,
                 Optional.of(id),
-                pipeline.slots(outbox),
+                pipeline.slots(outbox).stream()
+                        .map(slot -> Shard.of(slot).base())
+                        .toList(),
                 kafka.client(),
                 topics.topics(outbox.connector()),
                 grace);

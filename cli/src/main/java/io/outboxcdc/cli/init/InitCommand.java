@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.init;
 
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.local.PipelineStart;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Writes the files of a pipeline with its own names. */
@@ -40,7 +42,7 @@ public final class InitCommand implements Callable<Integer> {
             names = "--name",
             required = true,
             paramLabel = "NAME",
-            description = "The service's name: lower-case letters, digits, hyphens and underscores.")
+            description = "The service's name: lower-case letters, digits and hyphens.")
     private String name = "";
 
     @Option(names = "--schema", paramLabel = "SCHEMA", description = "The schema, case-sensitive (default: public).")
@@ -69,7 +71,16 @@ public final class InitCommand implements Callable<Integer> {
     @Option(names = "--at-least-once", description = "For a Connect cluster without exactly-once support.")
     private boolean atLeastOnce;
 
-    @Option(names = "--force", description = "Overwrite existing files that differ.")
+    @Option(
+            names = "--shards",
+            paramLabel = "N",
+            description = "Split the outbox by aggregate id over N slots and connectors, up to " + Shard.MAX_COUNT
+                    + ". Needs PostgreSQL 15.")
+    private @Nullable Integer shards;
+
+    @Option(
+            names = "--force",
+            description = "Overwrite existing files that differ, and accept underscores in the name.")
     private boolean force;
 
     @Spec
@@ -77,7 +88,10 @@ public final class InitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PipelineFiles pipeline = new PipelineFiles(names(), format, atLeastOnce);
+        if (shards != null && (shards < 1 || shards > Shard.MAX_COUNT)) {
+            throw UsageError.of(command, "--shards is " + shards + "; it must be from 1 to " + Shard.MAX_COUNT + ".");
+        }
+        PipelineFiles pipeline = new PipelineFiles(names(), format, atLeastOnce, Optional.ofNullable(shards));
         try {
             Map<String, String> files = pipeline.render(PipelineStart.home());
             if (!force) {
@@ -95,10 +109,25 @@ public final class InitCommand implements Callable<Integer> {
                     e);
         }
         printNextSteps(pipeline);
+        if (shards != null) {
+            command.commandLine()
+                    .getOut()
+                    .println("To change the shards of a running pipeline, follow docs/how-to/scale-out.md instead.");
+        }
         return 0;
     }
 
     private PipelineNames names() {
+        if (Shard.of(name).isPartial()) {
+            throw UsageError.of(
+                    command, "--name " + name + " is the name of a shard. Leave out the suffix, and use --shards.");
+        }
+        if (name.contains("_") && !force) {
+            throw UsageError.of(
+                    command,
+                    "--name " + name + " would get the same roles, slot and variables as " + name.replace('_', '-')
+                            + ". Use that name, or pass --force if no pipeline has it.");
+        }
         try {
             TableName outbox = exactName(table, schema == null ? "public" : unquoted(schema));
             if (schema != null && !outbox.schema().equals(unquoted(schema))) {
@@ -161,7 +190,7 @@ public final class InitCommand implements Callable<Integer> {
                 A connector's role can replicate every database that it can connect to. On a shared server,
                 restrict CONNECT on each database to the roles of its service.
                 """,
-                        PipelineFiles.CONNECTOR,
+                        pipeline.connectorFiles(),
                         PipelineFiles.MONITOR,
                         folder,
                         names.outbox(),

@@ -2,19 +2,22 @@ package io.outboxcdc.cli.init;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The files of one pipeline, derived from the shipped scripts and connector configurations. They contain no secrets. */
-record PipelineFiles(PipelineNames names, EventFormat format, boolean atLeastOnce) {
+record PipelineFiles(PipelineNames names, EventFormat format, boolean atLeastOnce, Optional<Integer> shardCount) {
 
-    static final String CONNECTOR = "connector.json";
     static final String MONITOR = "slot-monitor.properties";
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -26,10 +29,15 @@ record PipelineFiles(PipelineNames names, EventFormat format, boolean atLeastOnc
         if (format == EventFormat.BYTES) {
             scripts = scripts.with("outbox.payload_type", "bytea");
         }
+        if (shardCount.isPresent()) {
+            scripts = scripts.with("outbox.shards", shardCount.get().toString());
+        }
         Map<String, String> files = new LinkedHashMap<>();
         scripts.texts().forEach((name, text) -> files.put("sql/" + name, text));
         SqlScripts.migrations().named(names).texts().forEach((name, text) -> files.put("sql/" + name, text));
-        files.put(CONNECTOR, connector(home));
+        for (Shard shard : shards()) {
+            files.put(shard.connector("connector") + ".json", connector(home, shard));
+        }
         files.put(MONITOR, monitor());
         return files;
     }
@@ -41,24 +49,35 @@ record PipelineFiles(PipelineNames names, EventFormat format, boolean atLeastOnc
                 : "OUTBOX_" + names.name().toUpperCase(Locale.ROOT).replace('-', '_') + "_";
     }
 
-    private String connector(Path home) throws IOException {
+    /** A shell pattern for the connector files. */
+    String connectorFiles() {
+        return shards().size() == 1 ? "connector.json" : "connector-*-of-" + shards().size() + ".json";
+    }
+
+    private List<Shard> shards() {
+        return new Shard(names.slot(), 1, shardCount.orElse(1)).all();
+    }
+
+    private String connector(Path home, Shard shard) throws IOException {
         Path template = home.resolve("connector-configs")
                 .resolve(atLeastOnce ? "outbox-connector-at-least-once.json" : "outbox-connector.json");
-        ObjectNode config = JSON.createObjectNode().put("name", names.name());
+        ObjectNode config = JSON.createObjectNode().put("name", shard.connector(names.name()));
         JSON.readTree(template.toFile())
                 .properties()
                 .forEach(setting ->
                         config.put(setting.getKey(), renamed(setting.getValue().asText())));
         String table = names.outbox().schema() + "." + names.outbox().table();
         config.put("database.user", names.role("cdc"))
-                .put("topic.prefix", names.name())
-                .put("slot.name", names.slot())
-                .put("publication.name", names.publication())
+                .put("topic.prefix", shard.connector(names.name()))
+                .put("slot.name", shard.slot())
+                .put("publication.name", shard.slot())
                 .put("table.include.list", table)
                 .put(ROUTER + "table.include.list", table)
                 .put(ROUTER + "route.topic.replacement", names.eventTopicPrefix() + "${routedByValue}");
         if (format == EventFormat.CLOUDEVENTS) {
             config.put(ROUTER + "cloudevents.headers", "true");
+            // The default is topic.prefix, which differs between shards.
+            config.put(ROUTER + "cloudevents.source", "/" + names.name());
         }
         return config.toPrettyString() + "\n";
     }
@@ -80,9 +99,7 @@ record PipelineFiles(PipelineNames names, EventFormat format, boolean atLeastOnc
                 database.%1$s.user=%3$s
                 database.%1$s.password=${env:%2$sMONITOR_PASSWORD}
                 database.%1$s.slots=%4$s
-                database.%1$s.slot.%4$s.connector=main/%1$s
-                database.%1$s.slot.%4$s.publication=%5$s
-                database.%1$s.slot.%4$s.table=%6$s
+                %5$s
 
                 # To delete expired events, create this login, set its password, and uncomment the two lines:
                 #   CREATE ROLE %8$s LOGIN IN ROLE %9$s;
@@ -98,11 +115,20 @@ record PipelineFiles(PipelineNames names, EventFormat format, boolean atLeastOnc
                         names.name(),
                         variablePrefix(),
                         names.role("monitor"),
-                        names.slot(),
-                        names.publication(),
+                        shards().stream().map(Shard::slot).collect(Collectors.joining(",")),
+                        shards().stream().map(this::monitoredSlot).collect(Collectors.joining("\n")),
                         names.outbox(),
                         names.inbox(),
                         names.role("maintenance"),
                         names.role("owner"));
+    }
+
+    private String monitoredSlot(Shard shard) {
+        String key = "database." + names.name() + ".slot." + shard.slot();
+        return String.join(
+                "\n",
+                key + ".connector=main/" + shard.connector(names.name()),
+                key + ".publication=" + shard.slot(),
+                key + ".table=" + names.outbox());
     }
 }

@@ -1,6 +1,6 @@
 package io.outboxcdc.cli.replay;
 
-import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.ShardReader;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.OutboxArguments;
@@ -147,15 +147,11 @@ public final class ReplayCommand implements Callable<Integer> {
                         + ColumnRole.HEADERS.option() + ".");
             }
         }
-        for (String slot : slots) {
-            if (new CatalogReader(connection)
-                    .slot(slot)
-                    .filter(found -> !found.lost())
-                    .isEmpty()) {
-                throw new CommandFailure(
-                        "Slot " + slot
-                                + " is lost or missing, so a replay would not be delivered. Check --connector, or run outboxctl slot recover.");
-            }
+        List<String> lost = new ShardReader(connection).lostSlots(slots);
+        if (!lost.isEmpty()) {
+            throw new CommandFailure(
+                    "Slot " + String.join(", ", lost)
+                            + " is lost or missing, so a replay would not be delivered. Check --connector, or run outboxctl slot recover.");
         }
     }
 }

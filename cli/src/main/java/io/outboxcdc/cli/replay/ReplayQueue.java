@@ -2,6 +2,7 @@ package io.outboxcdc.cli.replay;
 
 import io.outboxcdc.admin.catalog.CatalogTable.Column;
 import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.deadletter.DeadLetterJournal;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.cli.tables.MappedTable;
 import io.outboxcdc.cli.tables.Sql;
@@ -57,6 +58,14 @@ public final class ReplayQueue {
     private static final String DELETE =
             "DELETE FROM %s AS event USING again WHERE event.tableoid = again.from_relid AND event.ctid = again.place";
 
+    /** A row that was written after the discard is a new attempt, and a letter cannot tell apart the rows that share an id. */
+    private static final String REMOVE_DISCARDED = """
+            DELETE FROM again USING %1$s AS letter, %2$s AS event
+            WHERE letter.state = 'discarded' AND letter.event_id = again.id
+                AND event.tableoid = again.from_relid AND event.ctid = again.place AND age(letter.xmin) BETWEEN 0 AND age(event.xmin)
+                AND again.id NOT IN (SELECT id FROM (%3$s) AS every_row
+                    WHERE id IN (SELECT event_id FROM %1$s WHERE state = 'discarded') GROUP BY id HAVING count(*) > 1)""";
+
     private final Connection connection;
     private final List<MappedTable> outboxes;
     private final List<EventTable> sources;
@@ -93,6 +102,18 @@ public final class ReplayQueue {
                                     order.values(),
                                     source.name(),
                                     condition.apply(order)));
+        }
+    }
+
+    /** Removes the events whose dead letters an operator has discarded. */
+    public void removeDiscarded() throws SQLException {
+        for (EventTable source : sources) {
+            DeadLetterJournal journal =
+                    DeadLetterJournal.of(connection, source.outbox().id());
+            if (journal.exists()) {
+                Sql.execute(
+                        connection, REMOVE_DISCARDED.formatted(journal.table().sql(), source.name(), allIds()));
+            }
         }
     }
 

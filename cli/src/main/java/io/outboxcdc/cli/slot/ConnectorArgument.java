@@ -11,6 +11,7 @@ import io.outboxcdc.monitor.core.StoredOffset;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -59,6 +60,11 @@ final class ConnectorArgument {
     }
 
     private CommandFailure missing() {
+        List<String> shards = client().withShards(connector);
+        if (!shards.isEmpty()) {
+            return new CommandFailure("Pipeline " + connector + " has shards. Choose one with --connector: "
+                    + String.join(", ", shards) + ".");
+        }
         return new CommandFailure("There is no connector " + connector + " at " + connect.url()
                 + ". Check --connector. Connect keeps the offsets of"
                 + " a deleted connector; to inspect them, create it with \"initial_state\": \"STOPPED\".");

@@ -3,6 +3,8 @@ package io.outboxcdc.cli.slot;
 import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.check.Checks;
+import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.tables.MappedTable;
 import io.outboxcdc.cli.tables.Sql;
@@ -11,9 +13,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** What keeps a recovery from working, and what it may be unable to restore. */
 record RecoveryRisks(Connection connection, Pipeline pipeline) {
+    /** The replay would be misdirected, duplicated or early. A gap in another shard does not affect it. */
+    private static final Set<String> SHARD_BLOCKERS =
+            Set.of("SHARD_NAMES", "SHARD_OVERLAP", "SHARD_COUNT", Checks.CUTOVER_PENDING);
+
     private static final String DELETERS = """
             SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END FROM pg_class, aclexplode(relacl)
             WHERE oid = ?::regclass AND privilege_type IN ('DELETE', 'TRUNCATE') AND grantee <> relowner""";
@@ -34,11 +41,14 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
                     || !table.published()
                     || !routed
                     || !logged
-                    || table.rowFilter().isPresent()) {
+                    || (table.rowFilter().isPresent() && catalog.shards().isEmpty())) {
                 blockers.add("publication " + pipeline.publication().orElse("") + " does not deliver all inserts of "
                         + table.id() + ". Fix that first; outboxctl deploy names the statement.");
             }
         }
+        Checks.run(pipeline, Facts.none("").with(catalog)).stream()
+                .filter(found -> found.blocksDeployment() && SHARD_BLOCKERS.contains(found.code()))
+                .forEach(found -> blockers.add(found.toString()));
         if (pipeline.takesSnapshot()) {
             blockers.add(Guards.SNAPSHOT);
         }

@@ -1,6 +1,9 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.catalog.ShardPublication;
+import io.outboxcdc.admin.catalog.ShardReader;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.replay.ReplayQueue;
 import io.outboxcdc.cli.tables.MappedTable;
 import io.outboxcdc.cli.tables.Sql;
@@ -144,11 +147,33 @@ public final class Redelivery {
     }
 
     private ReplayQueue select(Instant since) throws SQLException {
+        requireOwnRows();
         ReplayQueue queue = new ReplayQueue(connection, tables);
-        queue.select(order -> order.since(since) + OR_OPEN_SINCE + oldestOpen);
+        // The row of another shard would be delivered twice.
+        queue.select(
+                order -> Shard.of(slot).filter() + " AND (" + order.since(since) + OR_OPEN_SINCE + oldestOpen + ")");
+        queue.removeDiscarded();
         if (leavesOutArrived) {
             ArrivedIds.leaveOut(connection, queue.allIds());
         }
         return queue;
+    }
+
+    /** The replayed rows must reach this slot, and no other shard. */
+    private void requireOwnRows() throws SQLException {
+        Shard shard = Shard.of(slot);
+        List<ShardPublication> all = new ShardReader(connection).publications(slot);
+        boolean delivers = all.stream()
+                .anyMatch(found -> found.shard().equals(shard)
+                        && found.phase() == ShardPublication.Phase.OPEN
+                        && tables.stream()
+                                .allMatch(table -> found.filter(table.id())
+                                        .map(shard.filter()::equals)
+                                        .orElse(true)));
+        if (!all.isEmpty() && !delivers) {
+            throw new SQLException(
+                    "publication " + slot
+                            + " would not deliver a replay: it is not a current shard, or has the wrong row filter. Run outboxctl doctor.");
+        }
     }
 }

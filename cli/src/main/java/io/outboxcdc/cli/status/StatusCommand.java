@@ -1,8 +1,10 @@
 package io.outboxcdc.cli.status;
 
+import io.outboxcdc.admin.catalog.ShardReader;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
@@ -27,10 +29,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,30 +113,34 @@ public final class StatusCommand implements Callable<Integer> {
         if (kafka.areGiven()) {
             kafka.client().forEach((key, value) -> client.put(key.toString(), value.toString()));
         }
-        List<ConnectTarget> clusters = connect.isGiven() ? List.of(connect.target(connector, client)) : List.of();
-        Optional<Pipeline> pipeline = clusters.stream().findFirst().flatMap(this::pipeline);
+        Optional<ConnectTarget> cluster =
+                connect.isGiven() ? Optional.of(connect.target(Set.of(), client)) : Optional.empty();
+        Optional<Pipeline> pipeline = cluster.flatMap(this::pipeline);
         if (pipeline.isEmpty() && slot == null && !connector.equals("outbox")) {
             throw new CommandFailure("Cannot read connector " + connector
                     + " from Kafka Connect. Check --connect-url and --connector, or pass --slot and --table.");
         }
         OutboxTables tables =
                 new OutboxTables(pipeline, Stream.ofNullable(table).toList());
-        String name = slot == null ? tables.slot() : slot;
-        ExpectedSlot expected = new ExpectedSlot(
+        Map<String, String> connectors = connectorsBySlot(address, tables);
+        List<ConnectTarget> clusters =
+                cluster.isPresent() ? List.of(connect.target(Set.copyOf(connectors.values()), client)) : List.of();
+        List<ExpectedSlot> expected = new ArrayList<>();
+        connectors.forEach((name, reader) -> expected.add(new ExpectedSlot(
                 "main",
                 name,
                 name,
                 table == null ? "public.outbox" : table,
-                clusters.stream().findFirst().map(cluster -> new ExpectedSlot.ConnectorRef(cluster.name(), connector)),
+                cluster.map(found -> new ExpectedSlot.ConnectorRef(found.name(), reader)),
                 false,
-                pipeline,
-                Set.of());
+                reader.equals(connector) ? pipeline : pipeline.map(found -> found.ofShard(Shard.of(name))),
+                Set.of())));
         List<DatabaseTarget> databases = List.of(new DatabaseTarget(
                 "main",
                 address.jdbcUrlWithoutPassword(),
                 address.user(),
                 address.password(),
-                List.of(expected),
+                expected,
                 Optional.empty(),
                 OptionalLong.empty(),
                 Optional.empty(),
@@ -143,16 +153,37 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
+    /** All shards, unless --connector or --slot names one. */
+    private Map<String, String> connectorsBySlot(PostgresAddress address, OutboxTables tables) {
+        String name = slot == null ? tables.slot() : slot;
+        if (Shard.of(connector).isPartial()) {
+            return Map.of(name, connector);
+        }
+        List<String> slots;
+        try (Connection connection = address.connect()) {
+            slots = new ShardReader(connection)
+                    .slots(List.of(slot == null ? Shard.of(name).base() : name));
+        } catch (SQLException e) {
+            // The database stage reports it.
+            slots = Shard.of(name).all().stream().map(Shard::slot).toList();
+        }
+        Map<String, String> connectors = new LinkedHashMap<>();
+        slots.forEach(each -> connectors.put(each, Shard.of(each).connector(connector)));
+        return connectors;
+    }
+
     private int observe(Sampler sampler, Backlogs backlogs) throws InterruptedException {
         interruption.endsInOrder();
         Instant deadline = Instant.now().plus(wait);
         int exitCode = Interruption.EXIT_CODE;
         int samples = 0;
         do {
-            SlotStatus status = sampler.sample().slots().get(0);
+            List<SlotStatus> slots = sampler.sample().slots();
             if (++samples >= SAMPLES_PER_SCREEN
-                    && (watch || isDecided(status) || Instant.now().isAfter(deadline))) {
-                exitCode = StatusReport.print(output, status, backlogs);
+                    && (watch
+                            || slots.stream().allMatch(StatusCommand::isDecided)
+                            || Instant.now().isAfter(deadline))) {
+                exitCode = StatusReport.print(output, slots, backlogs);
                 samples = 0;
                 if (!watch || command.commandLine().getOut().checkError()) {
                     break;
@@ -173,7 +204,7 @@ public final class StatusCommand implements Callable<Integer> {
     private Optional<Pipeline> pipeline(ConnectTarget cluster) {
         try {
             return new ConnectClient(cluster.url(), cluster.user(), cluster.password(), Duration.ofSeconds(10))
-                    .config(connector)
+                    .pipelineConfig(connector)
                     .map(Pipeline::of);
         } catch (ConnectRestException e) {
             // The connector stage reports it.

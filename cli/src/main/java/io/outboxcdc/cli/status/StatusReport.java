@@ -13,18 +13,25 @@ import io.outboxcdc.monitor.sample.SlotStatus;
 
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Prints one status screen. */
 final class StatusReport {
     private StatusReport() {}
 
-    /** Returns the exit code. */
-    static int print(CommandOutput output, SlotStatus slot, Backlogs backlogs) {
+    /** Returns the exit code. The stages and the lag are those of the worst shard. */
+    static int print(CommandOutput output, List<SlotStatus> slots, Backlogs backlogs) {
+        Health worst = Health.worst(slots.stream().map(StatusReport::health));
+        SlotStatus slot = slots.stream()
+                .filter(each -> health(each) == worst)
+                .max(Comparator.comparingDouble(each -> each.measures().lag().seconds()))
+                .orElse(slots.get(0));
         Observation sample = slot.observation();
         Optional<Double> rate = backlogs.rate();
         Optional<Reading<Long>> letters =
@@ -64,6 +71,12 @@ final class StatusReport {
                         .orElse("unknown"));
         letters.flatMap(Reading::value).ifPresent(count -> figures.put("unresolved_dead_letters", count));
         parked.value().ifPresent(count -> figures.put("parked_messages", count));
+        if (slots.size() > 1) {
+            Map<String, Health> shards = new LinkedHashMap<>();
+            slots.forEach(each -> shards.put(each.expected().slot(), health(each)));
+            shards.forEach((name, health) -> lines.add("  %-10s %-14s %s".formatted("Shard", health, name)));
+            output.put("shards", shards);
+        }
         String cause = relay.isEmpty() && slot.finding().state() != SlotState.OK
                 ? Words.sentence(slot.finding().cause()) + " " + slot.finding().next()
                 : "";
@@ -77,6 +90,13 @@ final class StatusReport {
         int exitCode = verdict == Health.HEALTHY ? 0 : verdict == Health.UNKNOWN ? 4 : 3;
         return output.finish(
                 verdict.name().toLowerCase(Locale.ROOT), sample.server().value().isEmpty() ? 1 : exitCode);
+    }
+
+    private static Health health(SlotStatus slot) {
+        return Health.worst(Stream.of(
+                        slotStage(slot),
+                        Stage.connector(slot.observation(), slot.finding().state()))
+                .map(Stage::health));
     }
 
     /** A stalled connector looks healthy until it has been observed for long enough. */

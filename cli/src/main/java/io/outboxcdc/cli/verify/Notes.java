@@ -21,8 +21,8 @@ final class Notes {
         this.tally = tally;
     }
 
-    List<String> all(SlotState slots, Retention retention, Comparison comparison) {
-        delivery(slots, retention);
+    List<String> all(SlotScope scope, SlotState slots, Retention retention, Comparison comparison) {
+        delivery(scope, slots, retention);
         if (options.eventId().isEmpty()) {
             scope(comparison);
             order();
@@ -30,8 +30,9 @@ final class Notes {
         return notes;
     }
 
-    private void delivery(SlotState slots, Retention retention) {
-        String slot = "Slot " + String.join(", ", options.slots());
+    private void delivery(SlotScope scope, SlotState slots, Retention retention) {
+        String slot = "Slot " + String.join(", ", scope.awaited());
+        String missing = scope.lostShards().isEmpty() ? slot : "Slot " + String.join(", ", scope.lostShards());
         String grace = options.grace().toSeconds() + " s";
         boolean pending = tally.count(Kind.ON_THE_WAY) > 0;
         boolean lost = tally.count(Kind.LOST) > 0;
@@ -40,11 +41,15 @@ final class Notes {
                 slot + " did not confirm all rows within " + grace
                         + ". Rows that are not in Kafka may be pending or lost. Check that the connector is running, then retry.");
         add(
+                slots == SlotState.BEHIND && !scope.lostShards().isEmpty(),
+                missing + " is lost or missing. Run outboxctl slot recover.");
+        add(
                 slots == SlotState.ELSEWHERE && pending,
-                slot + " does not exist on this standby. Connect to the primary to tell pending rows from lost ones.");
+                missing
+                        + " does not exist on this standby. Connect to the primary to tell pending rows from lost ones.");
         add(
                 slots == SlotState.MISSING,
-                slot + " is lost or missing, so nothing more is delivered. Undelivered rows older than " + grace
+                missing + " is lost or missing, so nothing more is delivered. Undelivered rows older than " + grace
                         + " count as lost. Run outboxctl slot recover.");
         add(
                 lost
@@ -70,6 +75,9 @@ final class Notes {
     }
 
     private void scope(Comparison comparison) {
+        add(
+                options.shardFilter().isPresent(),
+                "Only the rows of " + String.join(", ", options.slots()) + " were compared.");
         add(
                 rows.rows() == 0,
                 "No row was compared: " + String.join(", ", rows.tableNames()) + " has no matching rows.");

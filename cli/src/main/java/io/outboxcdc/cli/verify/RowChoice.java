@@ -39,7 +39,7 @@ record RowChoice(String asked, String read, Optional<String> sharingAnId, List<O
         }
         Optional<String> committed = commitTime(columns, sinceCommit);
         List<Object> values = new ArrayList<>();
-        List<String> asked = new ArrayList<>(List.of("true"));
+        List<String> asked = new ArrayList<>(List.of(options.shardFilter().orElse("true")));
         options.since().ifPresent(since -> asked.add(since(since, time(columns), committed, values)));
         options.until().ifPresent(until -> {
             asked.add(time(columns) + " < ?");

@@ -65,13 +65,14 @@ public final class Verification {
             RowsRead rows = database.readInto(comparison, retention);
             // The snapshot may contain the first row of a new aggregate type.
             topics.include(database.topics());
-            SlotState slots = SlotState.await(database.connection(), options.slots(), rows, options.grace(), progress);
+            SlotScope scope = SlotScope.read(database.connection(), options, rows);
+            SlotState slots = scope.await(database.connection(), rows, options.grace(), progress);
             Set<TopicPartition> unreadable = topics.awaitTransactions(options.grace(), progress);
             Unread unread =
                     new Unread(TakenOffPartitions.read(database.connection(), rows.tables(), options), unreadable);
             comparison.readDiscarded(database.connection(), rows.tables());
             readRecords(topics, comparison, endsBefore, rows, slots);
-            VerifyResult result = evaluate(topics, comparison, rows, slots, retention, unread);
+            VerifyResult result = evaluate(topics, comparison, rows, scope, slots, retention, unread);
             return new Pass(
                     result,
                     missesOrIsLate(result.tally())
@@ -111,6 +112,7 @@ public final class Verification {
             Topics topics,
             Comparison comparison,
             RowsRead rows,
+            SlotScope scope,
             SlotState slots,
             TopicRetention retention,
             Unread unread) {
@@ -119,7 +121,7 @@ public final class Verification {
                 unread.behindTransactions().isEmpty() ? settledUntilMicros(slots, rows) : Long.MIN_VALUE,
                 options.wholeTable());
         Tally tally = comparison.evaluate(settlement, topics.lanes());
-        List<String> notes = new Notes(options, rows, tally).all(slots, retention.doubted(), comparison);
+        List<String> notes = new Notes(options, rows, tally).all(scope, slots, retention.doubted(), comparison);
         notes.addAll(unread.notes());
         // An event of one table looks like the redrive of another table's dead letter with the same id.
         boolean ambiguous = rows.idsMayClash() && tally.sentAgain() > 0;

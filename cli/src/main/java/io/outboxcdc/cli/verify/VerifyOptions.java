@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.cli.topics.EventTopics;
 
@@ -9,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Collectors;
 
 /**
  * What is to be compared.
@@ -97,6 +99,17 @@ public record VerifyOptions(
 
     /** Whether every row of the table is compared. */
     boolean wholeTable() {
-        return since.isEmpty() && until.isEmpty() && aggregateTypes.isEmpty();
+        return since.isEmpty()
+                && until.isEmpty()
+                && aggregateTypes.isEmpty()
+                && shardFilter().isEmpty();
+    }
+
+    /** The condition for the rows of the slots, if each is a single shard. */
+    Optional<String> shardFilter() {
+        List<Shard> shards = slots.stream().map(Shard::of).toList();
+        return !shards.isEmpty() && shards.stream().allMatch(Shard::isPartial)
+                ? Optional.of(shards.stream().map(Shard::filter).collect(Collectors.joining(" OR ", "(", ")")))
+                : Optional.empty();
     }
 }

@@ -284,4 +284,11 @@ class PublicationIT extends EachPostgresVersion {
         String listed = database.one(COLUMNS);
         return listed.isEmpty() ? "all" : listed;
     }
+
+    @Test
+    void shardsAreRefusedWithoutRowFilters() {
+        assumeThat(version.isAtLeast(15)).as("row filters").isFalse();
+
+        assertThatThrownBy(() -> database.install(ShardedDatabase.scripts(2))).hasMessageContaining("PostgreSQL 15");
+    }
 }

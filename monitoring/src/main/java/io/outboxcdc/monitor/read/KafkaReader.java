@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.read;
 
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.monitor.core.ConnectorFacts;
 import io.outboxcdc.monitor.core.KafkaFacts;
 import io.outboxcdc.monitor.core.Reading;
@@ -156,7 +157,9 @@ public final class KafkaReader implements AutoCloseable {
         Map<String, List<PartitionInfo>> topics = open.listTopics(BOUND);
         for (ConnectorFacts connector : connectors) {
             String heartbeat = heartbeatTopic(connector.config());
-            List<String> names = new ArrayList<>(deadLetterTopics(connector.config()));
+            boolean counted =
+                    Shard.of(connector.name()).follows(connectors.stream().map(ConnectorFacts::name));
+            List<String> names = new ArrayList<>(counted ? List.of() : deadLetterTopics(connector.config()));
             names.add(heartbeat);
             for (String name : names) {
                 for (var partition : topics.getOrDefault(name, List.of())) {

@@ -3,6 +3,7 @@ package io.outboxcdc.monitor.read;
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.admin.inbox.ParkedMessages;
 import io.outboxcdc.admin.kafka.TopicScanner;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.monitor.core.ExpectedSlot;
 import io.outboxcdc.monitor.core.PublicationFacts;
 import io.outboxcdc.monitor.core.Reading;
@@ -107,6 +108,10 @@ public final class UnresolvedCounts implements AutoCloseable {
 
     private String countLetters(Connection open, ExpectedSlot slot, PublicationFacts facts, ConnectTarget cluster)
             throws SQLException {
+        if (Shard.of(slot.slot()).follows(letters.keySet().stream())) {
+            letters.put(slot.slot(), Map.of());
+            return "";
+        }
         try {
             TopicScanner kafka = scanners.computeIfAbsent(cluster.name(), first -> new TopicScanner(cluster.kafka()));
             letters.put(

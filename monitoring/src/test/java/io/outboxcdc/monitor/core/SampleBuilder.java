@@ -626,7 +626,8 @@ public final class SampleBuilder {
                 publicationOid.map(
                         oid -> new Catalog.Publication(oid, List.of("insert"), viaRoot, published, publicationYounger)),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
         return new PublicationFacts(configured ? Pipeline.of(all) : assumed, catalog, Set.of());
     }
 }

@@ -11,6 +11,7 @@ import java.util.Set;
  *
  * @param tables the outbox tables
  * @param missingTables outbox tables that are named and do not exist
+ * @param shards empty unless the pipeline has shards
  */
 public record Catalog(
         String database,
@@ -20,7 +21,8 @@ public record Catalog(
         List<TableId> missingTables,
         Optional<Publication> publication,
         Optional<ReplicationSlot> slot,
-        Optional<Role> role) {
+        Optional<Role> role,
+        List<ShardPublication> shards) {
 
     /**
      * The publication.

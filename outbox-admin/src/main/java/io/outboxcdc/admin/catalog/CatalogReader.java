@@ -48,7 +48,9 @@ public final class CatalogReader {
                         pipeline.publication().orElse(""),
                         slot),
                 slot(slot),
-                queries.first(CatalogSql.ROLE, row -> new Role(row.getBoolean(1), row.getBoolean(2)), role));
+                queries.first(CatalogSql.ROLE, row -> new Role(row.getBoolean(1), row.getBoolean(2)), role),
+                new ShardReader(queries.connection())
+                        .publications(pipeline.publication().orElse("")));
     }
 
     public ServerSettings server() throws SQLException {

@@ -18,6 +18,12 @@ public final class Checks {
     /** The facts were read from another database than the connector's. */
     public static final String OTHER_DATABASE = "DATABASE_MISMATCH";
 
+    /** Starting the connector now would let new events overtake those of the former slots. */
+    public static final String CUTOVER_PENDING = "SHARD_CUTOVER_PENDING";
+
+    /** Another shard of the pipeline has no connector. */
+    public static final String SHARD_WITHOUT_CONNECTOR = "SHARD_WITHOUT_CONNECTOR";
+
     private Checks() {}
 
     /** Runs every check for which the facts are known. */
@@ -32,6 +38,7 @@ public final class Checks {
             KafkaChecks.run(pipeline, facts, out);
         }
         facts.database().ifPresent(catalog -> database(pipeline, facts, catalog, out));
+        ShardChecks.run(pipeline, facts, out);
         return out.all().stream().distinct().toList();
     }
 

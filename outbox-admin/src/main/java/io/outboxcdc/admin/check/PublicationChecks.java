@@ -4,6 +4,7 @@ import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.Catalog.Publication;
 import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Shard;
 
 import java.util.List;
 import java.util.Set;
@@ -46,12 +47,16 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
                     label() + " is younger than the position of its slot: earlier rows may be blocked or skipped",
                     "Run outboxctl verify. Create publications before their slots.");
         }
-        catalog.tables().forEach(table -> table(table, publication, all.on("table " + table.id())));
+        catalog.tables()
+                .forEach(
+                        table -> table(table, publication, !catalog.shards().isEmpty(), all.on("table " + table.id())));
     }
 
-    private void table(CatalogTable table, Publication publication, Findings out) {
-        String add = alter("ADD TABLE " + Findings.sql(table.id()));
-        String readd = "In one transaction: " + alter("DROP TABLE " + Findings.sql(table.id())) + " " + add;
+    private void table(CatalogTable table, Publication publication, boolean sharded, Findings out) {
+        // A plain ADD TABLE would leave a shard without its filter.
+        String add = sharded ? ShardChecks.REAPPLY : alter("ADD TABLE " + Findings.sql(table.id()));
+        String readd =
+                sharded ? add : "In one transaction: " + alter("DROP TABLE " + Findings.sql(table.id())) + " " + add;
         if (!table.published()) {
             // In filtered mode the connector adds a newly captured table when it restarts.
             boolean added = pipeline.publicationAutocreateMode().equals("filtered")
@@ -65,7 +70,7 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
         } else if (table.root().partitioned()) {
             partitions(table, publication, out);
         }
-        table.rowFilter().ifPresent(filter -> {
+        table.rowFilter().filter(filter -> !sharded).ifPresent(filter -> {
             String problem = label() + " publishes only some rows of " + table.id() + ": WHERE " + filter;
             // A polling table's "published_at IS NULL" passes every insert that leaves the column alone.
             boolean passesInserts = table.columns().stream()
@@ -140,7 +145,7 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
     private String creation(Catalog catalog) {
         List<String> tables =
                 catalog.tables().stream().map(table -> Findings.sql(table.id())).toList();
-        return tables.isEmpty()
+        return tables.isEmpty() || !catalog.shards().isEmpty() || Shard.of(name).isPartial()
                 ? ""
                 : " For a table of your own: CREATE PUBLICATION " + Findings.sql(name) + " FOR TABLE "
                         + String.join(", ", tables) + " WITH (publish = 'insert', publish_via_partition_root = true);";

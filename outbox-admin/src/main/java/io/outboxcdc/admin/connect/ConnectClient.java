@@ -1,11 +1,13 @@
 package io.outboxcdc.admin.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.admin.model.Shard;
 
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,7 +79,23 @@ public final class ConnectClient {
         if (!all.isObject()) {
             throw http.unexpectedResponse("/connectors");
         }
+
         return all;
+    }
+
+    /** The deployed connectors that a name stands for: the connector itself and its shards. */
+    public List<String> withShards(String name) {
+        List<String> names = new ArrayList<>();
+        get("/connectors").forEach(each -> names.add(each.asText()));
+        return names.stream()
+                .filter(each -> each.equals(name) || Shard.of(each).base().equals(name))
+                .sorted()
+                .toList();
+    }
+
+    /** The settings of a connector, or else of its first shard. */
+    public Optional<Map<String, String>> pipelineConfig(String name) {
+        return config(name).or(() -> withShards(name).stream().findFirst().flatMap(this::config));
     }
 
     /** Empty if there is no such connector. */

@@ -46,6 +46,13 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
         return of(config);
     }
 
+    /** The same pipeline with the slot and publication of another shard. */
+    public Pipeline ofShard(Shard shard) {
+        Map<String, String> config = new HashMap<>(settings.raw());
+        config.putAll(names(shard.slot(), shard.slot()));
+        return of(config);
+    }
+
     private static Map<String, String> names(String slot, String publication) {
         return Map.of("slot.name", slot, "publication.name", publication, "plugin.name", "pgoutput");
     }

@@ -102,7 +102,8 @@ class DatabaseChecksTest {
                 tables.isEmpty() ? List.of(OUTBOX) : List.of(),
                 publication,
                 slot,
-                role);
+                role,
+                List.of());
         return Checks.run(pipeline, new Facts("outbox", connectors, Optional.of(catalog), Optional.empty()));
     }
 

@@ -1,0 +1,114 @@
+package io.outboxcdc.admin.catalog;
+
+import io.outboxcdc.admin.catalog.ShardPublication.Phase;
+import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads a pipeline's shards from the catalogs. Any role may. */
+public record ShardReader(Connection connection) {
+
+    private static final String PUBLICATIONS = """
+            SELECT pubname, usable, s.active, m.schemas, m.tables, m.filters,
+                CASE WHEN note = 'resharding: prepared' THEN 'PREPARED' WHEN closed_at IS NULL THEN 'OPEN'
+                    WHEN s.confirmed_flush_lsn >= closed_at THEN 'DRAINED' ELSE 'DRAINING' END AS phase
+            FROM pg_publication p
+            CROSS JOIN obj_description(p.oid, 'pg_publication') AS note
+            CROSS JOIN CAST(substring(note FROM '^resharding: closed at ([0-9A-F]+/[0-9A-F]+)$') AS pg_lsn) AS closed_at
+            LEFT JOIN pg_replication_slots s ON s.slot_name = pubname AND s.database = current_database()
+            CROSS JOIN coalesce(s.wal_status <> 'lost' AND to_jsonb(s) ->> 'invalidation_reason' IS NULL, false) AS usable
+            CROSS JOIN LATERAL (
+                SELECT coalesce(array_agg(nspname::text), '{}') AS schemas, coalesce(array_agg(relname::text), '{}') AS tables,
+                    coalesce(array_agg(CASE WHEN prqual IS NULL THEN 'true'
+                        WHEN EXISTS (SELECT FROM pg_locks WHERE relation = c.oid AND mode = 'AccessExclusiveLock') THEN ''
+                        ELSE coalesce(pg_get_expr(prqual, c.oid), '') END), '{}') AS filters
+                FROM (SELECT prrelid, prqual FROM pg_publication_rel WHERE prpubid = p.oid
+                    UNION ALL SELECT oid, NULL FROM pg_class WHERE p.puballtables AND relkind IN ('r', 'p')
+                    UNION ALL SELECT t.oid, NULL FROM pg_publication_namespace JOIN pg_class t ON relnamespace = pnnspid
+                        WHERE pnpubid = p.oid AND relkind IN ('r', 'p')) AS r (relid, prqual)
+                JOIN pg_class c ON c.oid = relid JOIN pg_namespace n ON n.oid = relnamespace WHERE p.pubinsert) AS m
+            WHERE pubname = ANY (?) ORDER BY length(pubname), pubname
+            """;
+
+    /** The publications of the pipeline that a slot or publication belongs to; empty if it has no shards. */
+    public List<ShardPublication> publications(String name) throws SQLException {
+        Queries queries = new Queries(connection);
+        List<Shard> shards =
+                queries.list("SELECT pubname FROM pg_publication", row -> Shard.of(row.getString(1))).stream()
+                        .filter(shard -> shard.base().equals(Shard.of(name).base()))
+                        .toList();
+        if (shards.stream().noneMatch(Shard::isPartial)
+                || connection.getMetaData().getDatabaseMajorVersion() < 15) {
+            return List.of();
+        }
+        return queries.list(PUBLICATIONS, ShardReader::publication, (Object)
+                shards.stream().map(Shard::slot).toArray(String[]::new));
+    }
+
+    /**
+     * The slots that deliver the rows of these, whether or not they exist. A name without a suffix stands for all shards. Former slots count
+     * until they are drained.
+     */
+    public List<String> slots(List<String> names) throws SQLException {
+        Set<String> slots = new LinkedHashSet<>();
+        for (String name : names) {
+            List<ShardPublication> all = publications(name);
+            boolean expand = !Shard.of(name).isPartial() && all.stream().anyMatch(found -> found.phase() == Phase.OPEN);
+            if (!expand) {
+                slots.add(name);
+            }
+            for (ShardPublication found : all) {
+                if (found.phase() == Phase.DRAINING) {
+                    slots.add(found.shard().slot());
+                } else if (expand && found.phase() == Phase.OPEN) {
+                    found.shard().all().forEach(shard -> slots.add(shard.slot()));
+                }
+            }
+        }
+        return List.copyOf(slots);
+    }
+
+    /** Those of {@link #slots} that are lost or missing. */
+    public List<String> lostSlots(List<String> names) throws SQLException {
+        List<String> lost = new ArrayList<>();
+        for (String slot : slots(names)) {
+            if (new CatalogReader(connection)
+                    .slot(slot)
+                    .map(ReplicationSlot::lost)
+                    .orElse(true)) {
+                lost.add(slot);
+            }
+        }
+        return lost;
+    }
+
+    private static ShardPublication publication(ResultSet row) throws SQLException {
+        List<String> schemas = Queries.texts(row, "schemas");
+        List<String> tables = Queries.texts(row, "tables");
+        List<String> conditions = Queries.texts(row, "filters");
+        Map<TableId, Optional<String>> filters = new HashMap<>();
+        for (int i = 0; i < tables.size(); i++) {
+            // A table is listed twice if its schema is published too, which overrides its filter.
+            filters.merge(
+                    new TableId(schemas.get(i), tables.get(i)),
+                    Optional.of(conditions.get(i)).filter(text -> !text.isEmpty()),
+                    (one, other) -> Optional.of("true"));
+        }
+        return new ShardPublication(
+                Shard.of(row.getString("pubname")),
+                Phase.valueOf(row.getString("phase")),
+                filters,
+                row.getBoolean("usable"),
+                row.getBoolean("active"));
+    }
+}
