@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +80,7 @@ class DoctorCommandIT {
 
     @Test
     void theDatabaseIsCheckedWhileConnectIsDown() throws Exception {
-        HttpServer down = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer down = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         down.createContext("/", HttpExchange::close);
         down.start();
         apply("sql", "ALTER PUBLICATION outbox SET (publish = 'truncate')");
