@@ -169,8 +169,8 @@ class RelayToolsIT {
                     .untilAsserted(
                             () -> assertThat(get(client, monitor, "api/detail").body())
                                     .contains("OutboxRelayLate", "OutboxRelayVeryLate")
-                                    .contains("2 events wait, the oldest for 10 min")
-                                    .contains("no relay runs. Start a polling relay"));
+                                    .contains("2 events are pending, the oldest for 10 min")
+                                    .contains("no relay is running. Start a polling relay"));
 
             stack.relay("back", Map.of());
 

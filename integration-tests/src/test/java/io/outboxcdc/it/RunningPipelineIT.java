@@ -125,7 +125,7 @@ class RunningPipelineIT {
             postgres.kill();
             demo.awaitErrors("Retrying an order", restart, SOON);
             postgres.start();
-            demo.awaitErrors("takes orders again", restart, SOON);
+            demo.awaitErrors("accepts writes again", restart, SOON);
         }
 
         endsCleanAfterTheOutage(demo, before);
@@ -219,7 +219,7 @@ class RunningPipelineIT {
 
     /** @param before the rows of the outbox when the demo began; each one since then must be in its verdict */
     private static void endsCleanAfterTheOutage(Outboxctl demo, long before) throws Exception {
-        demo.awaitError("takes orders again", SOON);
+        demo.awaitError("accepts writes again", SOON);
         int shown = demo.output().length();
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(demo.output().length())

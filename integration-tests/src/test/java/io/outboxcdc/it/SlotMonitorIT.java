@@ -195,7 +195,7 @@ class SlotMonitorIT {
         watched.execute("ALTER ROLE outbox_cdc CONNECTION LIMIT 0");
         try {
             watched.execute("SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE active");
-            isSeenAtOnce(SlotMonitorIT::nobodyReads, "INACTIVE", "says RUNNING, but its task has no connection");
+            isSeenAtOnce(SlotMonitorIT::nobodyReads, "INACTIVE", "reports RUNNING, but its task has no connection");
             awaitTold("firing OutboxReaderMissing");
         } finally {
             watched.execute("ALTER ROLE outbox_cdc CONNECTION LIMIT -1");
@@ -229,7 +229,7 @@ class SlotMonitorIT {
         try {
             // By the monitor's own clock, which begins with the sample that sees the last answer first.
             isSeenAtOnce(
-                    () -> metric(watched.monitor(), "reply_age_seconds.*") > 10, "HUNG_CLIENT", "has not answered for");
+                    () -> metric(watched.monitor(), "reply_age_seconds.*") > 10, "HUNG_CLIENT", "has not responded for");
             awaitTold("firing OutboxHungClient");
             awaitState("INACTIVE", "cannot be queried");
             assertThat(watched.status("health/ready")).isEqualTo(503);
@@ -376,7 +376,7 @@ class SlotMonitorIT {
             isSeenAtOnce(
                     () -> watched.one("SHOW synchronized_standby_slots").equals("standby"),
                     "BLOCKED_BY_STANDBY",
-                    "standby slot standby has no reader");
+                    "standby slot standby is inactive");
             awaitTold("firing OutboxBlockedByStandby");
         } finally {
             watched.execute("ALTER SYSTEM RESET synchronized_standby_slots");

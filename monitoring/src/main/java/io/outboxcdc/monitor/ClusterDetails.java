@@ -62,7 +62,7 @@ final class ClusterDetails {
                 .ifPresent(sentences::add);
         if (over && sentences.isEmpty()) {
             sentences.add(
-                    connector.map(found -> "Now it is " + found.state() + ".").orElse("It is reachable again."));
+                    connector.map(found -> "The connector is now " + found.state() + ".").orElse("It is reachable again."));
         }
         if (!over && rule == AlertRule.KAFKA_UNREADABLE) {
             sentences.add(

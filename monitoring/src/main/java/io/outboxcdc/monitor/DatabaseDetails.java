@@ -51,7 +51,7 @@ final class DatabaseDetails {
     private String now(AlertRule rule, DatabaseStatus database) {
         return database.reading()
                 .reason()
-                .map(reason -> Words.sentence("Now it cannot be read: " + reason))
+                .map(reason -> Words.sentence("The database is now unreadable: " + reason))
                 .orElseGet(() -> DatabaseEnd.of(rule, database, writerAge));
     }
 
@@ -101,7 +101,7 @@ final class DatabaseDetails {
     }
 
     private static String room(ServerFacts facts) {
-        return "Of " + Words.bytes(facts.wal().diskTotal().orElse(0)) + " "
+        return "The WAL disk has a capacity of " + Words.bytes(facts.wal().diskTotal().orElse(0)) + "; "
                 + Words.bytes(facts.wal().diskFree().orElse(0)) + " are free, and "
                 + Words.bytes(facts.heldBytes()) + " are retained WAL.";
     }

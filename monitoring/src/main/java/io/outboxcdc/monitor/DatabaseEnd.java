@@ -52,7 +52,7 @@ final class DatabaseEnd {
         List<String> sentences = new ArrayList<>();
         facts.wal()
                 .diskFree()
-                .ifPresent(free -> sentences.add("Now " + Words.bytes(free) + " of the WAL's disk are free."));
+                .ifPresent(free -> sentences.add("Now " + Words.bytes(free) + " of the WAL disk are free."));
         DatabaseDetails.full(database).ifPresent(sentences::add);
         sentences.add(WalHolder.of(facts, writerAge).stream()
                 .findFirst()

@@ -14,7 +14,7 @@ public final class Main {
 
     /** Takes a configuration file or connection flags, and runs until it is stopped. */
     public static void main(String[] arguments) throws InterruptedException {
-        Program.run("slot-monitor.jar", arguments, List.of(Endpoint.values()), file -> {
+        Program.run("slot-monitor", arguments, List.of(Endpoint.values()), file -> {
             SlotMonitor monitor = SlotMonitor.start(ConfigurationReader.read(file, AlertRule.names()));
             return new Program.Running("The slot monitor runs at " + monitor.url(), monitor::close);
         });

@@ -133,12 +133,12 @@ final class SlotDetails {
             case DEAD_LETTERS_UNRESOLVED ->
                 Optional.of(Words.count(Math.round(value), "letter")
                         + " to redrive or discard. Run outboxctl deadletters list.");
-            case HEARTBEAT_AGE_SECONDS -> Optional.of("The newest one is " + Words.duration(value) + " old.");
-            case LAG_SECONDS -> Optional.of("They are " + Words.duration(value) + " late.");
+            case HEARTBEAT_AGE_SECONDS -> Optional.of("The latest heartbeat is " + Words.duration(value) + " old.");
+            case LAG_SECONDS -> Optional.of("The lag is " + Words.duration(value) + ".");
             case SPILLED_RECENTLY_BYTES ->
                 Optional.of(Words.bytes(Math.round(value)) + " in the last ten minutes, for large transactions.");
             case CATALOG_XMIN_AGE_TRANSACTIONS ->
-                Optional.of("Those of the last " + Math.round(value) + " transactions.");
+                Optional.of("It retains the catalog rows of the last " + Math.round(value) + " transactions.");
             default -> Optional.empty();
         };
     }

@@ -88,7 +88,7 @@ class AlertDetailsTest {
         Map<String, String> shop = Map.of("database", "shop");
 
         assertThat(said(healthy().disk(60 * GB, GB), AlertRule.DISK_FULL_IN_MINUTES, shop, true))
-                .startsWith("Now 60.0 GB of the WAL's disk are free")
+                .startsWith("Now 60.0 GB of the WAL disk are free")
                 .endsWith("No WAL is retained any more.");
         assertThat(said(healthy().disk(60 * GB, GB).retained(GB), AlertRule.DISK_FULL_IN_MINUTES, shop, true))
                 .endsWith("Most WAL is held by logical slot outbox (1.0 GB).");

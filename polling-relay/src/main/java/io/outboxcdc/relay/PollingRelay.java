@@ -96,8 +96,8 @@ public final class PollingRelay implements AutoCloseable {
         checkColumns(layout, configuration);
         if (!layout.role().endsWith("outbox_relay")) {
             LOG.warn(
-                    "Logged in as {}: rows that break the table's check cannot be marked, and hold up their shard."
-                            + " Use the pipeline's outbox_relay role.",
+                    "Logged in as {}: rows that violate the table's check constraint cannot be marked as"
+ + " published, and block their shard. Use the pipeline's outbox_relay role.",
                     layout.role());
         }
         PollingRelay relay = new PollingRelay(configuration, layout, new Counts());
@@ -155,7 +155,7 @@ public final class PollingRelay implements AutoCloseable {
                 counts.add(RelayMetric.REMOVED, removed);
             } while (removed == cleanUp.batchRows() && !timers.isShutdown());
         } catch (SQLException | RuntimeException e) {
-            LOG.warn("Old events were not removed: {}", e.toString());
+            LOG.warn("Failed to delete expired events: {}", e.toString());
         }
     }
 

@@ -17,9 +17,9 @@ public final class ConnectionFailure {
         String first = failure.getMessage() == null ? "" : failure.getMessage();
         String last = root.getMessage() == null ? "" : root.getMessage();
         if (root instanceof UnresolvedAddressException) {
-            last = "there is no host of that name";
+            last = "unknown host";
         } else if (root instanceof UnknownHostException) {
-            last = "there is no host " + last;
+            last = "unknown host " + last;
         } else if (failure instanceof ConnectException && last.isEmpty()) {
             last = "connection refused";
         }

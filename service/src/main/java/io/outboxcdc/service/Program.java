@@ -33,21 +33,21 @@ public final class Program {
     /**
      * Ends the JVM with 2 when the arguments are wrong, and with 1 when it cannot start.
      *
-     * @param jar the name of the program's archive
+     * @param program the name of the installed command
      */
     @SuppressWarnings("SystemOut") // before there is a log
-    public static void run(String jar, String[] arguments, List<Endpoint> endpoints, Start start)
+    public static void run(String program, String[] arguments, List<Endpoint> endpoints, Start start)
             throws InterruptedException {
         DriverLog.withholdUrls();
         if (Stream.of(arguments).anyMatch(Set.of("--help", "-h")::contains)) {
-            System.out.println(ProgramArguments.usage(jar, endpoints));
+            System.out.println(ProgramArguments.usage(program, endpoints));
             return;
         }
         ProgramArguments parsed;
         try {
             parsed = ProgramArguments.parse(List.of(arguments), endpoints, System.getenv());
         } catch (IllegalArgumentException e) {
-            System.err.println(ProgramArguments.usage(jar, endpoints) + "\n" + e.getMessage());
+            System.err.println(ProgramArguments.usage(program, endpoints) + "\n" + e.getMessage());
             System.exit(USAGE);
             return;
         }

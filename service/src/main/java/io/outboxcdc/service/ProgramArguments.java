@@ -48,8 +48,8 @@ record ProgramArguments(Optional<Path> file, Map<String, String> environment) {
         return new ProgramArguments(files.stream().findFirst(), merged);
     }
 
-    static String usage(String jar, List<Endpoint> endpoints) {
-        return "usage: java -jar " + jar + " CONFIGURATION-FILE\nThese options override the file, or replace it:\n"
+    static String usage(String program, List<Endpoint> endpoints) {
+        return "usage: " + program + " CONFIGURATION-FILE\nThese options override the file, or replace it:\n"
                 + endpoints.stream()
                         .map(endpoint -> "  %-27s or %s; %s if the file sets none"
                                 .formatted(endpoint.flag() + " VALUE", endpoint.ownVariable(), endpoint))

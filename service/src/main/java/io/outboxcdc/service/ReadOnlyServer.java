@@ -109,7 +109,7 @@ public final class ReadOnlyServer implements AutoCloseable {
                     ? site.at(
                             exchange.getRequestURI().getPath(),
                             exchange.getRequestHeaders().getFirst("Accept"))
-                    : Answer.text(NOT_ALLOWED, "Only GET and HEAD.\n");
+                    : Answer.text(NOT_ALLOWED, "Only GET and HEAD are supported.\n");
             Headers headers = exchange.getResponseHeaders();
             headers.set("Content-Type", answer.contentType());
             headers.set("Cache-Control", "no-store");

@@ -73,7 +73,7 @@ public final class CustomerCounts implements MessageHandler {
         // Taken for somebody else's, it would count as handled.
         String type = message.eventType()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "The event has no header eventType. See event.type.header of the router."));
+                        "The event has no eventType header. Set the router's event.type.header."));
         boolean order = type.equals(OrderTransaction.ORDER_ADDED);
         if (!order && !type.equals(OrderTransaction.ADDRESS_CHANGED)) {
             // Somebody else has customers too.

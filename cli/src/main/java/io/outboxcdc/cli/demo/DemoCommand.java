@@ -28,7 +28,7 @@ import java.util.function.Consumer;
         name = "demo",
         description = {
             "Starts a pipeline, writes orders with their events, and shows the events as they arrive in Kafka.",
-            "With --bootstrap-servers it starts nothing and uses the pipeline that runs between --jdbc-url and there.",
+            "With --bootstrap-servers it starts nothing and uses your running pipeline, writing to --jdbc-url.",
             "The last line compares what was committed with what a read_committed consumer saw;"
                     + " the exit code is 0 only when nothing was lost, duplicated or out of order."
         })
@@ -84,7 +84,7 @@ public final class DemoCommand implements Callable<Integer> {
         try {
             clean = kafka.areGivenByFlag() ? onRunningPipeline(run, told) : onOwnPipeline(run, told);
         } catch (SQLException e) {
-            throw new CommandFailure("the demo's tables cannot be made or removed: " + e.getMessage(), e);
+            throw new CommandFailure("cannot create or drop the demo's tables: " + e.getMessage(), e);
         } catch (OrderWriters.WriterFailure e) {
             throw new CommandFailure("an order could not be written: " + e.getMessage(), e);
         } catch (EventReader.ReaderFailure | DemoRun.NothingArrives e) {

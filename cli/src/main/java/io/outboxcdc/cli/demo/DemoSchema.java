@@ -106,7 +106,7 @@ public final class DemoSchema implements AutoCloseable {
             }
             if (!rights.getBoolean("may_create")) {
                 missing.add("GRANT CREATE ON DATABASE " + rights.getString("here") + " TO " + rights.getString("me")
-                        + "; (the demo's own tables live in a schema of their own)");
+                        + "; (the demo creates its own schema)");
             }
             if (!rights.getBoolean("may_insert")) {
                 missing.add("GRANT outbox_writer TO " + rights.getString("me") + "; (the demo writes events)");

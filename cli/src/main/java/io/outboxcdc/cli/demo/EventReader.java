@@ -215,7 +215,7 @@ public final class EventReader implements AutoCloseable {
         } catch (KafkaException e) {
             failure = new ReaderFailure(TopicReading.failure(client, e), e);
         } catch (RuntimeException e) {
-            failure = new ReaderFailure("The reader of the event topics stopped: " + e, e);
+            failure = new ReaderFailure("The consumer of the event topics stopped: " + e, e);
         } finally {
             ended.complete(null);
         }

@@ -129,7 +129,7 @@ public final class OrderWriters implements AutoCloseable {
                 rate.acquirePermit();
                 Failsafe.with(retry).run(writer::write);
                 if (failing.compareAndSet(true, false)) {
-                    outages.told().accept("The database takes orders again.");
+                    outages.told().accept("The database accepts writes again.");
                 }
             }
         } catch (FailsafeException e) {

@@ -39,7 +39,7 @@ final class Outbox {
         try {
             return JSON.writeValueAsString(members);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("Not to be written as JSON.", e);
+            throw new IllegalArgumentException("Cannot serialize the event as JSON.", e);
         }
     }
 }

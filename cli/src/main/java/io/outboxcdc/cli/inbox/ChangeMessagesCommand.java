@@ -27,7 +27,7 @@ abstract class ChangeMessagesCommand extends MessageCommand {
 
     @Command(
             name = "retry",
-            description = "Has the consumer retry parked messages now, with a fresh count of attempts.",
+            description = "Schedules parked messages for an immediate retry and resets their attempt count.",
             footer = {"Example:", "  outboxctl inbox retry --consumer billing --all --yes"})
     static final class Retry extends ChangeMessagesCommand {
         Retry() {

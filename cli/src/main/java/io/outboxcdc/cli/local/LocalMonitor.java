@@ -105,7 +105,7 @@ public final class LocalMonitor {
                 Statement statement = connection.createStatement()) {
             statement.execute("ALTER ROLE " + ROLE + " PASSWORD '" + password + "'");
         } catch (SQLException e) {
-            throw new IOException("the role " + ROLE + " cannot be given a password: " + e.getMessage(), e);
+            throw new IOException("cannot set the password of role " + ROLE + ": " + e.getMessage(), e);
         }
         return new PostgresAddress(superuser.host(), superuser.port(), superuser.database(), ROLE, password);
     }

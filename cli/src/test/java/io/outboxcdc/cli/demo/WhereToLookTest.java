@@ -24,7 +24,7 @@ class WhereToLookTest {
 
     @Test
     void withASlotThatIsReadItIsTheWayFromThereToTheKafkaThatWasGiven() {
-        assertThat(sentence(FREE, READ)).contains("slot other", "56 bytes behind", "kafka:9092", "publication");
+        assertThat(sentence(FREE, READ)).contains("slot other", "a lag of 56 bytes", "kafka:9092", "publication");
     }
 
     private static String sentence(WhereToLook.Slot... slots) {

@@ -65,7 +65,7 @@ class FailoverReadinessIT {
                         .untilAsserted(() -> assertThat(problems(primary, url))
                                 .singleElement()
                                 .asString()
-                                .contains("has no copy that is ready"));
+                                .contains("has no synchronized slot"));
 
                 standby.run("ALTER SYSTEM SET sync_replication_slots = on", "SELECT pg_reload_conf()");
 

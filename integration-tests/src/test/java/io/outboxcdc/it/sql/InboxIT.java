@@ -149,7 +149,7 @@ class InboxIT extends InboxFixture {
         try (Connection connection = consumer.getConnection()) {
             assertThatThrownBy(() -> BILLING.claim(connection, "m1"))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("Begin a transaction");
+                    .hasMessageContaining("in one transaction: call connection.setAutoCommit(false)");
             assertThatThrownBy(() -> BILLING.claimAll(connection, List.of("m1")))
                     .isInstanceOf(IllegalStateException.class);
         }

@@ -80,7 +80,7 @@ class OutboxWriterIT extends EachPostgresVersion {
             assertThatThrownBy(() -> OUTBOX.append(connection, EVENT))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("auto-commit")
-                    .hasMessageContaining("Begin a transaction");
+                    .hasMessageContaining("in one transaction: call connection.setAutoCommit(false)");
         }
         assertThat(database.insertsInSlot()).isZero();
     }
@@ -139,7 +139,7 @@ class OutboxWriterIT extends EachPostgresVersion {
                             List.of(EVENT, OutboxEvent.of("a b", "1").withPayloadText("{}"))))
                     .isInstanceOf(InvalidEventException.class)
                     .hasMessageStartingWith(
-                            "Event 2 of aggregate a b '1': the aggregate type 'a b' makes no topic name");
+                            "Event 2 of aggregate a b '1': the aggregate type 'a b' is not valid in a topic name");
             OUTBOX.append(connection, EVENT);
             connection.commit();
         }
@@ -161,7 +161,7 @@ class OutboxWriterIT extends EachPostgresVersion {
                             .isInstanceOfSatisfying(
                                     OutboxWriteException.class,
                                     e -> assertThat(e.getSQLState()).matches("22...|23514"))
-                            .hasMessageStartingWith("Table public.outbox did not take the events ")
+                            .hasMessageStartingWith("The insert into public.outbox failed for events ")
                             .hasMessageNotContaining("secret")
                             .hasNoCause();
                     connection.rollback();

@@ -259,7 +259,7 @@ class PartitionLocksIT extends EachPostgresVersion {
                 Statement lock = other.createStatement()) {
             lock.execute("SELECT pg_advisory_lock(hashtextextended('outbox upkeep', 0))");
 
-            assertThat(upkeep.round()).singleElement().hasToString("kept outbox: another upkeep is running");
+            assertThat(upkeep.round()).singleElement().hasToString("kept outbox: maintenance is already running");
             upkeep.call();
             // A session that has been closed keeps its locks for a moment longer.
             lock.execute("SELECT pg_advisory_unlock_all()");

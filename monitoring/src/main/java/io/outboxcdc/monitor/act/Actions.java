@@ -146,8 +146,8 @@ public final class Actions {
                 LOG.warn("{} is not restarted: {}", connector, slot.finding().cause());
             } else if (stored.isPresent() && stored.equals(plan.ahead())) {
                 LOG.warn(
-                        "{} is not restarted: its stored position {} is not of this server's WAL, and it would skip what was"
-                                + " written up to there",
+                        "{} is not restarted: its stored offset {} is not from this"
+ + " server's WAL, so it would skip all earlier events",
                         connector,
                         stored.get());
             } else if (!mendable(facts)) {
@@ -155,9 +155,9 @@ public final class Actions {
             } else if (stuck) {
                 boolean done = perform(
                         "restart",
-                        "start connector " + connector + " again, try " + plan.tries()
+                        "restart connector " + connector + ", attempt " + plan.tries()
                                 + ", since it reports RUNNING but is not reading"
-                                + (urgent ? ", and time is short" : ""),
+                                + (urgent ? ", and slot loss or a full disk is near" : ""),
                         () -> sources.restart(connector.cluster(), connector.name()));
                 // Where one start did not help, the next would only undo what the reader has got done since.
                 plan = done ? plan.restartedFor(standstill) : plan;
@@ -165,7 +165,7 @@ public final class Actions {
             } else {
                 boolean done = perform(
                         "restart",
-                        "start the failed parts of connector " + connector + " again, try " + plan.tries() + " ("
+                        "restart the failed instances of connector " + connector + ", attempt " + plan.tries() + " ("
                                 + cause(facts) + ")",
                         () -> sources.restartFailed(connector.cluster(), connector.name()));
                 restarts.merge(key, done ? 1L : 0L, Long::sum);
@@ -276,7 +276,7 @@ public final class Actions {
 
     private void keep(SlotStatus status, Debt debt) {
         ExpectedSlot slot = status.expected();
-        String what = "note in database " + slot.database() + " that slot " + slot.slot()
+        String what = "record in database " + slot.database() + " that slot " + slot.slot()
                 + " has a replay pending, so that retention keeps its events";
         try {
             if (sources.keepEvents(slot, debt)) {

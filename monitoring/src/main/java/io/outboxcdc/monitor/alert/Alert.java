@@ -62,7 +62,7 @@ public record Alert(
     public String line() {
         return (resolved.isPresent() ? "RESOLVED " : rule.severity().name() + " ") + rule.alertName()
                 + (labels.isEmpty() ? "" : " " + labels)
-                + (resolved.isPresent() ? ", which was: " : ": ")
+                + (resolved.isPresent() ? ", previously: " : ": ")
                 + rule.summary() + "." + (text().isEmpty() ? "" : " " + text());
     }
 

@@ -69,7 +69,7 @@ public record Configuration(
 
         @Override
         public String toString() {
-            return "upkeep of database " + database + " as " + user;
+            return "maintenance of database " + database + " as " + user;
         }
     }
 

@@ -59,12 +59,12 @@ final class ConnectorWords {
             return "connector " + name + " has FAILED";
         }
         if (connector.saysRunning()) {
-            return "connector " + name + " says RUNNING, but its task has no connection: "
+            return "connector " + name + " reports RUNNING, but its task has no connection: "
                     + connector
                             .offset()
                             .reason()
                             .map(why -> "it cannot read its offset from Kafka (" + why + ")")
-                            .orElse("it has died or cannot start");
+                            .orElse("it has crashed or cannot start");
         }
         return "connector " + name + " is " + connector.state() + " and has "
                 + (connector.tasks().isEmpty()
@@ -94,7 +94,7 @@ final class ConnectorWords {
                     + connector.get().offset().reason().get() + "), so check Kafka first";
         }
         if (connector.isPresent() && !connector.get().config().containsKey("heartbeat.action.query")) {
-            return "the connector has no heartbeat.action.query, and without one a quiet outbox confirms nothing";
+            return "the connector has no heartbeat.action.query, and without one an idle outbox confirms nothing";
         }
         if (sample.connector().map(reading -> reading.reason().isPresent()).orElse(false)) {
             return "Kafka Connect cannot be queried: "

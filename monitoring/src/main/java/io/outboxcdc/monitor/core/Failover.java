@@ -37,8 +37,8 @@ public final class Failover {
         }
         if (server.standbySlots().isEmpty()) {
             problems.add(
-                    "synchronized_standby_slots is empty on the primary, so the connector can deliver what no standby"
-                            + " has");
+                    "synchronized_standby_slots is empty on the primary, so the connector"
+ + " can deliver events that no standby has received");
         }
         for (Standby standby : server.standbys()) {
             standby.ready()
@@ -48,8 +48,8 @@ public final class Failover {
                     .value()
                     .map(ready -> !ready.contains(expected.slot()))
                     .orElse(false)) {
-                problems.add("standby " + standby.address() + " has no copy that is ready (sync_replication_slots,"
-                        + " hot_standby_feedback, and dbname in primary_conninfo of the standby)");
+                problems.add("standby " + standby.address() + " has no synchronized slot (sync_replication_slots,"
+ + " hot_standby_feedback, and dbname in primary_conninfo of the standby)");
             }
         }
         return List.copyOf(problems);

@@ -13,10 +13,10 @@ public record RelayFacts(long waiting, double oldestSeconds, int attempts, int i
     /** In one sentence. */
     public String describe() {
         return (waiting == 0
-                        ? "No event waits"
-                        : Words.count(waiting, "event") + (waiting == 1 ? " waits" : " wait") + ", the oldest for "
+                        ? "No events are pending"
+                        : Words.count(waiting, "event") + (waiting == 1 ? " is pending" : " are pending") + ", the oldest for "
                                 + Words.duration(oldestSeconds))
-                + "; " + (instances == 0 ? "no relay runs" : Words.count(instances, "relay") + " running") + ".";
+                + "; " + (instances == 0 ? "no relay is running" : Words.count(instances, "relay") + " running") + ".";
     }
 
     /** What to do about events that are late. */

@@ -96,7 +96,7 @@ public final class StateDecision {
                         // 16 calls every lost slot conflicting; only a standby can conflict with recovery.
                         found.slot.conflicting() && found.server.inRecovery()
                                 ? "it conflicts with recovery"
-                                : "the server has dropped WAL that it needs (max_slot_wal_keep_size)");
+                                : "the server has removed WAL that it needs (max_slot_wal_keep_size)");
         return finding(
                 SlotState.LOST,
                 "the slot can never be read again: " + why,
@@ -260,7 +260,7 @@ public final class StateDecision {
             return Optional.empty();
         }
         String who = down.map(standby ->
-                        "standby slot " + standby.name() + (standby.present() ? " has no reader" : " does not exist"))
+                        "standby slot " + standby.name() + (standby.present() ? " is inactive" : " does not exist"))
                 .orElse("a standby has not confirmed yet");
         return finding(
                 SlotState.BLOCKED_BY_STANDBY,
@@ -295,7 +295,7 @@ public final class StateDecision {
         }
         return finding(
                 SlotState.HUNG_CLIENT,
-                "the client at " + sender.get().client() + " is connected and has not answered for "
+                "the client at " + sender.get().client() + " is connected but has not responded for "
                         + Words.duration(sender.get().replyAgeSeconds().getAsDouble()),
                 timeout > 0
                         ? "The server ends the connection after " + Words.duration(timeout)
@@ -310,7 +310,7 @@ public final class StateDecision {
                 .filter(state -> state.equals("PAUSED") && sample.otherSlot().isEmpty());
         if (unconfirmed > 0 && paused.isPresent()) {
             String why =
-                    "connector " + ConnectorWords.name(sample) + " is PAUSED: it keeps the slot and delivers nothing";
+                    "connector " + ConnectorWords.name(sample) + " is PAUSED: it delivers nothing, and its slot retains WAL";
             return Optional.of(new StateFinding(SlotState.STALLED_DOWNSTREAM, why, "Resume the connector.", why));
         }
         if (unconfirmed == 0 || sample.standstill().compareTo(thresholds.stalledAfter()) < 0) {
@@ -337,7 +337,7 @@ public final class StateDecision {
         }
         return finding(
                 SlotState.BACKPRESSURE,
-                "the connector cannot keep up with writes: " + Words.bytes(unsent) + " are flushed and not sent",
+                "the connector cannot keep up with writes: " + Words.bytes(unsent) + " of WAL are not yet sent",
                 "If this persists, check the worker's CPU and Kafka's produce latency.");
     }
 
@@ -366,7 +366,7 @@ public final class StateDecision {
                         + Words.duration(sample.lag().seconds()) + " behind and "
                         + (sample.standstill().compareTo(thresholds.catchingUpLag()) > 0
                                 ? "has confirmed nothing for " + Words.duration(sample.standstill())
-                                : "confirms"),
+                                : "is making progress"),
                 "");
     }
 

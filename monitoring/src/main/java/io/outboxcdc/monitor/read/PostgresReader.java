@@ -146,7 +146,7 @@ public final class PostgresReader implements AutoCloseable {
             } catch (SQLException e) {
                 if (!outboxes.containsKey(slot.slot())) {
                     LOG.warn(
-                            "The size and the partitions of {} in {} are not known, and no alert comes for them: {}",
+                            "Cannot read the size and partitions of {} in {}, so their alerts cannot fire: {}",
                             slot.table(),
                             target,
                             e.getMessage());

@@ -115,7 +115,7 @@ public final class Sources implements AutoCloseable {
             for (String name : target.connectors()) {
                 Optional.ofNullable(settings.get(new ConnectorRef(target.name(), name).toString()))
                         .map(config -> new ConnectorFacts(
-                                name, "", "UNKNOWN", List.of(), config, Reading.unknown("it was not asked yet")))
+                                name, "", "UNKNOWN", List.of(), config, Reading.unknown("not queried yet")))
                         .ifPresent(facts -> known.put(name, facts));
             }
             watched.put(target.name(), known);
@@ -127,8 +127,8 @@ public final class Sources implements AutoCloseable {
         try {
             return readBoth(target, slots);
         } catch (RuntimeException e) {
-            LOG.warn("The reading of {} failed.", target, e);
-            String why = "the monitor could not understand it: " + e;
+            LOG.warn("Failed to read {}.", target, e);
+            String why = "unexpected response: " + e;
             // Watched as before: what is told of it must not end for want of a reading.
             return new ClusterReading(
                     target,

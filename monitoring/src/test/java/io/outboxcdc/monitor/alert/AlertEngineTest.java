@@ -163,7 +163,7 @@ class AlertEngineTest {
         assertThat(at(370, lag(10)))
                 .singleElement()
                 .satisfies(alert -> assertThat(alert.line())
-                        .endsWith("which was: Delivery lag is high. It ended at 2026-03-01T12:05:10Z. now"));
+                        .endsWith("previously: Delivery lag is high. It ended at 2026-03-01T12:05:10Z. now"));
     }
 
     /** What would break: told as begun, it would not be told when it comes again. */

@@ -18,22 +18,22 @@ class AlertTest {
     void whatOneAlertHasSaidTheNextOneAboutTheSameSlotDoesNotRepeat() {
         List<Alert> alerts = List.of(
                 alert(AlertRule.SLOT_INACTIVE_LONG, "outbox", STATE),
-                alert(AlertRule.HEARTBEAT_DEAD, "outbox", "The newest one is 11 min old.\n" + STATE),
+                alert(AlertRule.HEARTBEAT_DEAD, "outbox", "The latest heartbeat is 11 min old.\n" + STATE),
                 alert(AlertRule.SLOT_INACTIVE_LONG, "billing", STATE));
 
         List<Alert> together = Alert.withoutRepeats(alerts);
 
-        assertThat(together).extracting(Alert::text).containsExactly(STATE, "The newest one is 11 min old.", STATE);
+        assertThat(together).extracting(Alert::text).containsExactly(STATE, "The latest heartbeat is 11 min old.", STATE);
         assertThat(together.get(1).line())
-                .isEqualTo("PAGE OutboxHeartbeatDead {slot=outbox}: No heartbeat has reached Kafka for five minutes. "
-                        + "The newest one is 11 min old.");
+                .isEqualTo("PAGE OutboxHeartbeatDead {slot=outbox}: No heartbeat has reached Kafka for"
+ + " five minutes. The latest heartbeat is 11 min old.");
     }
 
     @Test
     void anAlertByItselfSaysAllInOneLine() {
-        assertThat(alert(AlertRule.HEARTBEAT_DEAD, "outbox", "The newest one is 11 min old.\n" + STATE)
+        assertThat(alert(AlertRule.HEARTBEAT_DEAD, "outbox", "The latest heartbeat is 11 min old.\n" + STATE)
                         .text())
-                .isEqualTo("The newest one is 11 min old. " + STATE);
+                .isEqualTo("The latest heartbeat is 11 min old. " + STATE);
     }
 
     private static Alert alert(AlertRule rule, String slot, String detail) {

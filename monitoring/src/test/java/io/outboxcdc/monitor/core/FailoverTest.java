@@ -33,7 +33,7 @@ class FailoverTest {
 
         assertThat(Failover.problems(REQUIRED, Optional.of(sample.slot()), server))
                 .noneMatch(problem -> problem.contains("one:5432"))
-                .anyMatch(problem -> problem.startsWith("standby two:5432 has no copy that is ready"))
+                .anyMatch(problem -> problem.startsWith("standby two:5432 has no synchronized slot"))
                 .anyMatch(problem -> problem.startsWith("standby three:5432 cannot be read: refused"));
     }
 

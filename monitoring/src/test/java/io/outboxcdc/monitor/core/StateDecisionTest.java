@@ -84,8 +84,8 @@ class StateDecisionTest {
                         healthy().unlogged("outbox_20260301")),
                 Arguments.of(
                         SlotState.MISSING,
-                        "in this database, and this is another server",
-                        healthy().slotMissing().serverChange("this is another server")),
+                        "in this database, and this is a different server",
+                        healthy().slotMissing().serverChange("this is a different server")),
                 Arguments.of(
                         SlotState.PUBLICATION_BROKEN,
                         "the connector has skipped.operations=c,u,d,t: every new row",
@@ -98,7 +98,7 @@ class StateDecisionTest {
                         healthy().walStatus("unreserved").inactive().connector("STOPPED", "RUNNING")),
                 Arguments.of(
                         SlotState.BLOCKED_BY_STANDBY,
-                        "standby slot sb has no reader",
+                        "standby slot sb is inactive",
                         healthy().failover().standby("sb", true, false)),
                 Arguments.of(
                         SlotState.BLOCKED_BY_STANDBY,
@@ -110,7 +110,7 @@ class StateDecisionTest {
                         healthy().inactive().connector("STOPPED", "RUNNING")),
                 Arguments.of(
                         SlotState.INACTIVE,
-                        "says RUNNING, but its task has no connection",
+                        "reports RUNNING, but its task has no connection",
                         healthy().inactive()),
                 Arguments.of(
                         SlotState.INACTIVE,
@@ -154,7 +154,7 @@ class StateDecisionTest {
                         healthy().unconfirmed(1).standstill(LONG).kafkaDown().offsetUnreadable()),
                 Arguments.of(
                         SlotState.HUNG_CLIENT,
-                        "has not answered for 31 s",
+                        "has not responded for 31 s",
                         healthy().replyAge(31)),
                 Arguments.of(
                         SlotState.STALLED_DOWNSTREAM,

@@ -73,12 +73,11 @@ class SamplerTest {
             assertThat(sources.readDatabases().values())
                     .singleElement()
                     .satisfies(read ->
-                            assertThat(read.reason().orElseThrow()).contains("there is no host database.invalid"));
+                            assertThat(read.reason().orElseThrow()).contains("unknown host database.invalid"));
             assertThat(sources.readClusters(Map.of()).values())
                     .singleElement()
                     .satisfies(read -> assertThat(read.connectors().reason())
-                            .contains("Kafka Connect at http://connect.invalid:8083 does not answer:"
-                                    + " there is no host of that name"));
+                            .contains("Kafka Connect at http://connect.invalid:8083 does not answer: unknown host"));
         }
     }
 

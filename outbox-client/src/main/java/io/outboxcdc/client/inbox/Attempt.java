@@ -76,7 +76,7 @@ final class Attempt {
     private static HandlerFailure judged(Throwable failure, Connection connection, boolean atCommit)
             throws SQLException {
         if (Failures.causes(failure).anyMatch(Attempt::isFullDisk)) {
-            throw new SQLException("The database has no room for the effect of a message.", DISK_FULL, failure);
+            throw new SQLException("The handler cannot write because the database disk is full.", DISK_FULL, failure);
         }
         return new HandlerFailure(failure, atCommit, isOver(connection));
     }

@@ -35,7 +35,7 @@ final class ConsumerSettings {
         });
         OURS.stream()
                 .filter(given::containsKey)
-                .forEach(name -> problems.add(name + " is given; handlers get bytes, so leave it out"));
+                .forEach(name -> problems.add(name + " must not be set, because handlers receive bytes"));
         return problems;
     }
 

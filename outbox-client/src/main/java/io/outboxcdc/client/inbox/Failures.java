@@ -53,8 +53,8 @@ final class Failures {
     static void log(String consumer, InboxMessage message, int attempt, Throwable reason, String consequence) {
         LOG.log(
                 Level.WARNING,
-                "Consumer {0}: attempt {1} at message {2} at {3} failed with {4}; {5}."
-                        + " The error is in inbox_message.last_error.",
+                "Consumer {0}: attempt {1} for message {2} at {3} failed with {4};"
+ + " {5}. The error is in inbox_message.last_error.",
                 consumer,
                 Integer.toString(attempt),
                 message.id(),
@@ -88,7 +88,7 @@ final class Failures {
     }
 
     static void logInterrupt(String consumer) {
-        LOG.log(Level.WARNING, "Consumer {0} has ended: its thread was interrupted while a handler ran.", consumer);
+        LOG.log(Level.WARNING, "Consumer {0} stopped: its thread was interrupted while a handler ran.", consumer);
     }
 
     private static String firstLine(Exception e) {

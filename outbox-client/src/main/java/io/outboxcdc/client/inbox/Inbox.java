@@ -119,7 +119,7 @@ public final class Inbox {
     private static String asked(String claimed, Set<String> messageIds) throws SQLException {
         if (!messageIds.contains(claimed)) {
             throw new SQLException(
-                    "The database has stored a message id as another one: " + claimed,
+                    "The database encoding changed a message id to: " + claimed,
                     StorableIds.UNTRANSLATABLE_CHARACTER);
         }
         return claimed;
@@ -155,9 +155,9 @@ public final class Inbox {
     private static void requireTransaction(Connection connection) throws SQLException {
         if (connection.getAutoCommit()) {
             throw new IllegalStateException(
-                    "The connection is in auto-commit mode, so the claim would be committed apart"
-                            + " from the effect, and a failure in between would lose the message. Begin a transaction,"
-                            + " connection.setAutoCommit(false) or that of the framework, claim, make the effect, then commit.");
+                    "The connection is in auto-commit mode, so the claim would be committed separately from the"
+ + " effect, and a failure in between would lose the message. Claim and process the message in one"
+ + " transaction: call connection.setAutoCommit(false), or use your framework's transaction.");
         }
     }
 }

@@ -75,7 +75,7 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
     @Override
     public void run() {
         if (!begun.compareAndSet(false, true)) {
-            throw new IllegalStateException("This consumer has run before. Build another one.");
+            throw new IllegalStateException("A consumer can run only once. Build a new one.");
         }
         RetryPolicy retry = settings.retry;
         MessageStore store = new MessageStore(settings.inbox.consumer(), retry, settings.inbox.table());
@@ -164,7 +164,7 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
             brokenOff = !ended.await(SECONDS_FOR_A_POLL, TimeUnit.SECONDS);
             if (!ended.await(SECONDS_FOR_A_HANDLER, TimeUnit.SECONDS)) {
                 throw new IllegalStateException("Consumer " + settings.inbox.consumer()
-                        + " is still in a handler after 30 s. It ends when the handler returns.");
+                        + " is still in a handler after 30 s. It stops when the handler returns.");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -81,14 +81,14 @@ public final class InboxConsumerBuilder {
     public InboxConsumer build() {
         List<String> problems = new ArrayList<>(ConsumerSettings.problems(kafka));
         if (topics.isEmpty()) {
-            problems.add("there are no topics");
+            problems.add("no topics are set");
         }
         if (workers < 1) {
-            problems.add("there are " + workers + " workers; messages that failed would never be tried again");
+            problems.add("workers is " + workers + "; at least 1 is required to retry failed messages");
         }
         retry.deadLetterTopic()
                 .filter(topics::contains)
-                .ifPresent(topic -> problems.add("the dead-letter topic " + topic + " is one of those that are read"));
+                .ifPresent(topic -> problems.add("the dead-letter topic " + topic + " is also a subscribed topic"));
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(
                     "Consumer " + inbox.consumer() + " cannot be built: " + String.join("; ", problems) + ".");

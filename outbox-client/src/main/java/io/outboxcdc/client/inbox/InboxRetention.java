@@ -55,7 +55,7 @@ public final class InboxRetention {
     public static InboxRetention of(DataSource dataSource, String consumer, Duration window, TableName table) {
         if (window.isNegative() || window.isZero()) {
             throw new IllegalArgumentException(
-                    "The window is " + window + ". Give a positive one, such as InboxRetention.DEFAULT_WINDOW.");
+                    "The retention window is " + window + ". Use a positive duration, such as InboxRetention.DEFAULT_WINDOW.");
         }
         return new InboxRetention(dataSource, consumer, window, table);
     }

@@ -36,7 +36,7 @@ final class Partitions {
         } catch (InterruptException e) {
             throw e;
         } catch (RetriableException e) {
-            Failures.logKafka(consumer, "a poll failed and is repeated", e);
+            Failures.logKafka(consumer, "a poll failed and will be retried", e);
             return ConsumerRecords.empty();
         }
     }
@@ -47,7 +47,7 @@ final class Partitions {
             try {
                 request.accept(partition);
             } catch (IllegalStateException e) {
-                Failures.logKafka(consumer, "partition " + partition + " was taken away meanwhile", e);
+                Failures.logKafka(consumer, "partition " + partition + " was revoked", e);
             }
         }
     }

@@ -25,12 +25,12 @@ public record RetryPolicy(
 
     public RetryPolicy {
         if (firstDelay.toMillis() <= 0 || maxDelay.compareTo(firstDelay) < 0) {
-            throw new IllegalArgumentException("The delays are " + firstDelay + " and " + maxDelay
-                    + ". The first must be a millisecond or more, the longest not shorter than it.");
+            throw new IllegalArgumentException("The retry delays are " + firstDelay + " and " + maxDelay
+                    + ". The initial delay must be at least 1 ms and must not exceed the maximum.");
         }
         if (maxAttempts.isPresent() && maxAttempts.getAsInt() < 1) {
             throw new IllegalArgumentException(
-                    "There are " + maxAttempts.getAsInt() + " attempts; there must be one at least.");
+                    "The maximum number of attempts is " + maxAttempts.getAsInt() + "; it must be at least 1.");
         }
         if (deadLetterTopic.isPresent() && maxAttempts.isEmpty()) {
             throw new IllegalArgumentException("A dead-letter topic needs a maximum number of attempts.");
@@ -74,11 +74,11 @@ public record RetryPolicy(
     /** What becomes of a message after its last failure, for the log. */
     String consequence(int attempts) {
         if (gives(attempts)) {
-            return "it goes to the dead-letter topic, and its key goes on without it";
+            return "it goes to the dead-letter topic, and later messages with its key continue";
         }
         return parks(attempts)
-                ? "it is parked, and its key waits for outboxctl inbox retry or discard"
-                : "its key waits, other keys continue";
+                ? "it is parked, and its key is blocked until you run outboxctl inbox retry or discard"
+                : "its key is blocked until the retry, and other keys continue";
     }
 
     /** At random, so that what failed together does not come back together. A dead letter has nothing to wait for. */

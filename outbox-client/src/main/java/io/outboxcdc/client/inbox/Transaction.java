@@ -23,7 +23,7 @@ final class Transaction implements AutoCloseable {
      */
     private static final String REFUSE_COMMIT = """
             DECLARE inbox_transaction CURSOR WITH HOLD FOR
-            SELECT concat('A handler has committed the transaction, which is the inbox''s, by SQL.')::int""";
+            SELECT concat('A handler has committed the transaction with SQL. Only the inbox may commit.')::int""";
 
     private static final String ALLOW_COMMIT = "CLOSE inbox_transaction";
 

@@ -80,7 +80,7 @@ final class Workers implements AutoCloseable {
     void requireAlive() {
         Error error = death;
         if (error != null) {
-            throw new IllegalStateException("A worker of consumer " + consumer + " has died of " + error, error);
+            throw new IllegalStateException("A worker of consumer " + consumer + " terminated with " + error, error);
         }
     }
 

@@ -64,7 +64,7 @@ public final class Ledger {
      */
     public synchronized void committed(UUID id, Aggregate aggregate, long sequence) {
         if (entries.putIfAbsent(id, event(id, aggregate, sequence)) != null) {
-            throw new IllegalArgumentException("Event " + id + " was noted as committed before.");
+            throw new IllegalArgumentException("Event " + id + " is already recorded as committed.");
         }
         if (!sightings.containsKey(id)) {
             missing++;

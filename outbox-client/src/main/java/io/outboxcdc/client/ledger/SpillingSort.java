@@ -122,7 +122,7 @@ final class SpillingSort<T> implements AutoCloseable {
 
     private UncheckedIOException failure(IOException e) {
         return new UncheckedIOException(
-                "The folder " + folder + " cannot take what is to be sorted: " + e.getMessage(), e);
+                "Cannot use temporary sort files in " + folder + ": " + e.getMessage(), e);
     }
 
     private final class Merge implements Iterator<T> {
@@ -184,7 +184,7 @@ final class SpillingSort<T> implements AutoCloseable {
                 while (buffer.hasRemaining()) {
                     int read = file.read(buffer, next);
                     if (read < 0) {
-                        throw new IOException("the file is shorter than what was written");
+                        throw new IOException("the file is truncated");
                     }
                     next += read;
                 }

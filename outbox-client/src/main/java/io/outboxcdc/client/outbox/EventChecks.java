@@ -32,20 +32,20 @@ final class EventChecks {
     List<String> problems(OutboxRow row) {
         List<String> problems = new ArrayList<>();
         if (row.id().equals(OutboxEvent.NIL)) {
-            problems.add("the id is null or the nil UUID; give one of its own or none");
+            problems.add("the id is null or the nil UUID; set a unique id, or omit withId");
         }
         aggregateType(row.aggregateType()).ifPresent(problems::add);
         aggregateId(row.aggregateId()).ifPresent(problems::add);
         row.eventType().flatMap(type -> text("the event type", type)).ifPresent(problems::add);
         if (row.eventType().filter(String::isBlank).isPresent()) {
-            problems.add("the event type is null or blank; give one or none");
+            problems.add("the event type is null or blank; set a type, or omit withEventType");
         }
         row.payloadText().flatMap(text -> text("the payload", text)).ifPresent(problems::add);
         row.headers().forEach((name, value) -> header(name, value).ifPresent(problems::add));
         long size = row.estimatedBytes();
         if (size > maxRecordBytes) {
-            problems.add("key, payload and headers take about " + size + " bytes and a record may have "
-                    + maxRecordBytes + "; store what is large elsewhere and send a reference to it");
+            problems.add("key, payload and headers take about " + size + " bytes, but the record limit is "
+                    + maxRecordBytes + "; store the content elsewhere and send a reference to it");
         }
         return problems;
     }
@@ -61,30 +61,30 @@ final class EventChecks {
             content = ready.bytes();
         }
         return content == null
-                ? Optional.of("the payload is null; for a tombstone give none, for JSON null withPayloadText(\"null\")")
+                ? Optional.of("the payload is null; omit it for a tombstone, or use withPayloadText(\"null\") for JSON null")
                 : Optional.empty();
     }
 
     private static Optional<String> aggregateId(String id) {
         if (id == null || id.isBlank()) {
             return Optional.of("the aggregate id is " + (id == null ? "null" : "blank")
-                    + "; it is the key, which keeps the aggregate's events in order");
+                    + "; it is required as the record key, which keeps the aggregate's events in order");
         }
         return text("the aggregate id", id);
     }
 
     private static Optional<String> aggregateType(String type) {
         if (type == null) {
-            return Optional.of("the aggregate type is null; it becomes the topic");
+            return Optional.of("the aggregate type is null; it is required for the topic name");
         }
         if (type.length() > TYPE_LENGTH) {
-            return Optional.of("the aggregate type has " + type.length() + " characters and a topic name has room for "
+            return Optional.of("the aggregate type has " + type.length() + " characters, but the limit in a topic name is "
                     + TYPE_LENGTH);
         }
         if (!LEGAL_TYPE.matcher(type).matches() || type.equals(".") || type.equals("..")) {
             return Optional.of(
-                    "the aggregate type '" + type + "' makes no topic name; accepted are letters a-z and A-Z,"
-                            + " digits, '.', '_' and '-', but not '.' or '..' alone");
+                    "the aggregate type '" + type + "' is not valid in a topic name; use letters a-z and A-Z, digits,"
+ + " '.', '_' and '-', but not '.' or '..' alone");
         }
         return Optional.empty();
     }
@@ -98,7 +98,7 @@ final class EventChecks {
             return Optional.of("the header name '" + name + "' is reserved (id, eventType, outbox.*, __debezium.*)");
         }
         if (value == null) {
-            return Optional.of("the header '" + name + "' is null; leave it out where it has no value");
+            return Optional.of("the header '" + name + "' is null; omit headers that have no value");
         }
         boolean number = value instanceof Number;
         boolean finite = !(number && Double.isNaN(((Number) value).doubleValue()))
@@ -106,7 +106,7 @@ final class EventChecks {
                 && !(value instanceof Float decimal && decimal.isInfinite());
         if (!(number || value instanceof Boolean || value instanceof CharSequence) || !finite) {
             return Optional.of("the header '" + name + "' is a "
-                    + value.getClass().getSimpleName() + "; accepted are text, finite numbers and booleans");
+                    + value.getClass().getSimpleName() + "; use text, a finite number or a boolean");
         }
         return text("the header name", name).or(() -> text("the header '" + name + "'", value.toString()));
     }
@@ -116,7 +116,7 @@ final class EventChecks {
             return Optional.of(what + " contains the character U+0000, which PostgreSQL cannot store");
         }
         if (LONE_SURROGATE.matcher(text).find()) {
-            return Optional.of(what + " contains half of a surrogate pair, which is no character; was it cut?");
+            return Optional.of(what + " contains an unpaired surrogate; check whether the text was truncated");
         }
         return Optional.empty();
     }

@@ -71,9 +71,9 @@ public final class Outbox {
     public List<UUID> append(Connection connection, List<OutboxEvent> events) throws SQLException {
         if (connection.getAutoCommit()) {
             throw new IllegalStateException(
-                    "The connection is in auto-commit mode, so the event would be committed apart"
-                            + " from the change that it tells of. Begin a transaction, connection.setAutoCommit(false) or that"
-                            + " of the framework, make the change and append the event, then commit.");
+                    "The connection is in auto-commit mode, so the event would be committed separately"
+ + " from the business change. Write both in one transaction: call"
+ + " connection.setAutoCommit(false), or use your framework's transaction.");
         }
         List<OutboxRow> checked = rows.of(events);
         List<UUID> ids = checked.stream().map(OutboxRow::id).toList();

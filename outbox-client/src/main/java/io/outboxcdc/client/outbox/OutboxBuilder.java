@@ -15,9 +15,9 @@ public final class OutboxBuilder {
 
     private static final JsonWriter NO_JSON = object -> {
         throw new IllegalStateException(
-                "A payload was given as a " + object.getClass().getName()
-                        + " and there is no JSON writer: Jackson is not on the class path. Give one by"
-                        + " Outbox.builder().json(...), or the payload as ready-made text.");
+                "Cannot serialize a payload of type " + object.getClass().getName()
+                        + ": Jackson is not on the class path. Set a JSON writer with"
+ + " Outbox.builder().json(...), or use withPayloadText.");
     };
 
     private String table = "public.outbox";

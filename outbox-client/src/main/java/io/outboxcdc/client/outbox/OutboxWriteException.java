@@ -27,7 +27,7 @@ public final class OutboxWriteException extends SQLException {
         String named = ids.stream().limit(IDS_NAMED).map(UUID::toString).collect(Collectors.joining(", "));
         String more = ids.size() > IDS_NAMED ? " and " + (ids.size() - IDS_NAMED) + " more" : "";
         return new OutboxWriteException(
-                "Table " + table + " did not take the events " + named + more + ": " + firstLine(server) + " ["
+                "The insert into " + table + " failed for events " + named + more + ": " + firstLine(server) + " ["
                         + server.getSQLState() + "]",
                 server);
     }

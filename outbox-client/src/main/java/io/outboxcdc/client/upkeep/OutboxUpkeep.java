@@ -61,15 +61,15 @@ public final class OutboxUpkeep {
             throws SQLException, InterruptedException {
         if (!connection.getAutoCommit()) {
             throw new IllegalArgumentException(
-                    "The connection has a transaction of its own, in which a partition cannot be"
-                            + " detached without blocking writers. Give a connection in auto-commit mode.");
+                    "A partition cannot be detached concurrently inside a"
+ + " transaction. Use a connection in auto-commit mode.");
         }
         return new OutboxUpkeep(connection, table).round();
     }
 
     private List<UpkeepStep> round() throws SQLException, InterruptedException {
         if (!isTrue("SELECT pg_try_advisory_lock(" + LOCK + ")")) {
-            return List.of(new UpkeepStep(Kind.KEPT, table.table(), "another upkeep is running"));
+            return List.of(new UpkeepStep(Kind.KEPT, table.table(), "maintenance is already running"));
         }
         try {
             makePartitions();

@@ -36,9 +36,9 @@ class InboxConsumerBuilderTest {
                 .hasMessageContaining("bootstrap.servers is missing")
                 .hasMessageContaining("enable.auto.commit is true; it must be false")
                 .hasMessageContaining("isolation.level is read_uncommitted; it must be read_committed")
-                .hasMessageContaining("value.deserializer is given")
-                .hasMessageContaining("there are no topics")
-                .hasMessageContaining("there are 0 workers");
+                .hasMessageContaining("value.deserializer must not be set")
+                .hasMessageContaining("no topics are set")
+                .hasMessageContaining("workers is 0");
     }
 
     @Test
@@ -48,7 +48,7 @@ class InboxConsumerBuilderTest {
                         .topics("orders", "dead")
                         .retry(RetryPolicy.forever().deadLetterAfter(3, "dead"))
                         .build())
-                .hasMessageContaining("the dead-letter topic dead is one of those that are read");
+                .hasMessageContaining("the dead-letter topic dead is also a subscribed topic");
     }
 
     @Test

@@ -45,9 +45,9 @@ class RetryPolicyTest {
     @Test
     void whatMakesNoSenseIsRefused() {
         assertThatThrownBy(() -> FOREVER.withDelays(Duration.ZERO, Duration.ofSeconds(1)))
-                .hasMessageContaining("The first must be a millisecond or more");
+                .hasMessageContaining("The initial delay must be at least 1 ms");
         assertThatThrownBy(() -> FOREVER.withDelays(Duration.ofSeconds(2), Duration.ofSeconds(1)))
-                .hasMessageContaining("not shorter");
-        assertThatThrownBy(() -> FOREVER.parkAfter(0)).hasMessageContaining("one at least");
+                .hasMessageContaining("must not exceed the maximum");
+        assertThatThrownBy(() -> FOREVER.parkAfter(0)).hasMessageContaining("it must be at least 1.");
     }
 }

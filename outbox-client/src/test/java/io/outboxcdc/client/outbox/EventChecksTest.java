@@ -20,18 +20,18 @@ class EventChecksTest {
 
     static Stream<Arguments> refused() {
         return Stream.of(
-                Arguments.of("", "makes no topic name", GOOD.aggregateId()),
-                Arguments.of(".", "makes no topic name", "42"),
-                Arguments.of("..", "makes no topic name", "42"),
-                Arguments.of("Order Item", "makes no topic name", "42"),
-                Arguments.of("a/b", "makes no topic name", "42"),
-                Arguments.of("Größe", "makes no topic name", "42"),
-                Arguments.of("x\ny", "makes no topic name", "42"),
+                Arguments.of("", "is not valid in a topic name", GOOD.aggregateId()),
+                Arguments.of(".", "is not valid in a topic name", "42"),
+                Arguments.of("..", "is not valid in a topic name", "42"),
+                Arguments.of("Order Item", "is not valid in a topic name", "42"),
+                Arguments.of("a/b", "is not valid in a topic name", "42"),
+                Arguments.of("Größe", "is not valid in a topic name", "42"),
+                Arguments.of("x\ny", "is not valid in a topic name", "42"),
                 Arguments.of("x".repeat(237), "has 237 characters", "42"),
                 Arguments.of("order", "the aggregate id is blank", ""),
                 Arguments.of("order", "the aggregate id is blank", " \t\n"),
                 Arguments.of("order", "U+0000", "4\u00002"),
-                Arguments.of("order", "half of a surrogate pair", "4\ud83d"));
+                Arguments.of("order", "an unpaired surrogate", "4\ud83d"));
     }
 
     @ParameterizedTest
@@ -53,11 +53,11 @@ class EventChecksTest {
                 Arguments.of("eventType", "x", "reserved"),
                 Arguments.of("Outbox.x", "x", "reserved"),
                 Arguments.of("__debezium.x", "x", "reserved"),
-                Arguments.of("list", List.of(1), "accepted are text, finite numbers and booleans"),
+                Arguments.of("list", List.of(1), "use text, a finite number or a boolean"),
                 Arguments.of("n", Double.NaN, "finite"),
                 Arguments.of("n", Float.POSITIVE_INFINITY, "finite"),
                 Arguments.of("t", "a\u0000", "U+0000"),
-                Arguments.of("a\udc00", "x", "half of a surrogate pair"));
+                Arguments.of("a\udc00", "x", "an unpaired surrogate"));
     }
 
     @ParameterizedTest
@@ -78,8 +78,8 @@ class EventChecksTest {
         assertThat(rows(GOOD.withPayloadText(text))).hasSize(1);
         assertProblem(
                 GOOD.withPayloadText(text).withHeader("h", "y".repeat(200)),
-                "about 1000163 bytes and a record may have 1000000");
-        assertProblem(GOOD.withPayloadBytes(new byte[1_000_000]), "store what is large elsewhere");
+                "about 1000163 bytes, but the record limit is 1000000");
+        assertProblem(GOOD.withPayloadBytes(new byte[1_000_000]), "store the content elsewhere");
     }
 
     @Test
@@ -123,8 +123,8 @@ class EventChecksTest {
                 .hasMessageContaining("the payload is null")
                 .hasMessageContaining("the header 'tenant' is null")
                 .hasMessageContaining("a header has no name");
-        assertProblem(GOOD.withPayload(null), "for JSON null withPayloadText(\"null\")");
-        assertProblem(GOOD.withPayloadBytes(null), "for a tombstone give none");
+        assertProblem(GOOD.withPayload(null), "withPayloadText(\"null\") for JSON null");
+        assertProblem(GOOD.withPayloadBytes(null), "omit it for a tombstone");
         assertThat(rows(GOOD.withPayloadText("null"))).hasSize(1);
     }
 

@@ -108,7 +108,7 @@ public final class Topics {
                 found = describe(topic);
             }
             if (found.isEmpty()) {
-                return Optional.of("topic " + topic + " is not there yet");
+                return Optional.of("topic " + topic + " is not available yet");
             }
             return partition == null || partition < found.getAsInt()
                     ? Optional.empty()

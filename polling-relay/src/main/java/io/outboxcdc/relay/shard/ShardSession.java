@@ -105,7 +105,7 @@ final class ShardSession implements AutoCloseable {
         Configuration configuration = context.configuration();
         String position = configuration.topics().position();
         context.topics().problem(position, 0).ifPresent(problem -> {
-            throw new KafkaException("Without " + position + " nothing can be published: " + problem);
+            throw new KafkaException("Cannot publish without " + position + ": " + problem);
         });
         Publication publication = new Publication(configuration.kafka(), configuration.name(), lease.shard(), position);
         try {
@@ -221,9 +221,8 @@ final class ShardSession implements AutoCloseable {
     private void mark(BatchNote note) throws SQLException {
         int marked = rows.mark(note);
         if (marked != note.seqs().size()) {
-            throw new SQLException("Of batch " + note.number() + " of shard " + shard + ", with "
-                    + note.seqs().size() + " events, " + marked + " were marked: another instance has marked it, or"
-                    + " rows were changed by hand.");
+            throw new SQLException("Batch " + note.number() + " of shard " + shard + " has "
+                    + note.seqs().size() + " events, but " + marked + " were marked as published: another instance marked the batch, or rows were changed manually.");
         }
         number = note.number();
     }
@@ -252,7 +251,7 @@ final class ShardSession implements AutoCloseable {
             blocked.block(aggregate, row.attempts() + 1, now);
             if (told.merge(why, 1, Integer::sum) <= MOST_TOLD) {
                 LOG.warn(
-                        "Event {} of aggregate type {} was not published, attempt {}; its aggregate waits: {}",
+                        "Event {} of aggregate type {} was not published, attempt {}; its aggregate is blocked: {}",
                         row.id(),
                         aggregate.type(),
                         row.attempts() + 1,
@@ -261,7 +260,7 @@ final class ShardSession implements AutoCloseable {
         });
         told.forEach((why, events) -> {
             if (events > MOST_TOLD) {
-                LOG.warn("{} more events were not published, and their aggregates wait: {}", events - MOST_TOLD, why);
+                LOG.warn("{} more events were not published, and their aggregates are blocked: {}", events - MOST_TOLD, why);
             }
         });
     }

@@ -112,7 +112,7 @@ final class ShardWorker implements Runnable {
                     failures = lasted ? 1 : failures + 1;
                     context.counts().add(RelayMetric.INTERRUPTIONS, 1);
                     context.topics().forget();
-                    LOG.warn("Shard {} failed and restarts: {}", lease.shard(), e.toString());
+                    LOG.warn("Shard {} failed and will restart: {}", lease.shard(), e.toString());
                     Thread.sleep(AFTER_FAILURE.after(failures).toMillis());
                 }
             }

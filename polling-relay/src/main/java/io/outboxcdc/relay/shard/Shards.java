@@ -66,7 +66,7 @@ public final class Shards implements AutoCloseable {
     /** Why this instance is not ready; empty when it is. */
     public String readinessProblem() {
         if (!answering) {
-            return "the database does not answer";
+            return "the database is not responding";
         }
         List<Integer> failing = workers.values().stream()
                 .filter(ShardWorker::isFailing)
