@@ -65,7 +65,7 @@ BEGIN
         RAISE EXCEPTION 'the polling relay publishes public.outbox'
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   HINT = 'Apply 10, 15, 20 and 65 alone. To let the connector publish, see '
-                      'docs/how-to/hand-over-between-polling-and-cdc.md.';
+                      'docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc.';
     END IF;
 
     IF shards_setting !~ '^([1-9]|[1-5][0-9]|6[0-4])$' OR reshard NOT IN ('on', 'off') THEN

@@ -13,7 +13,7 @@
 --
 -- Who publishes is told by the default of published_at. It has none where the relay publishes. Where a slot is registered
 -- when the column is added, the default is now(): the connector publishes, and the relay finds nothing, until
--- docs/how-to/hand-over-between-polling-and-cdc.md is followed.
+-- docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc is followed.
 --
 -- Adding the columns rewrites the table, and writers wait meanwhile: let it be small. A partitioned outbox is refused.
 --

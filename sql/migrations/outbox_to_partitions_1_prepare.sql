@@ -30,7 +30,7 @@ BEGIN
         RAISE EXCEPTION 'the polling relay publishes public.outbox'
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   DETAIL = 'It needs a plain outbox, and would not find what it has not published yet.',
-                  HINT = 'To let the connector publish, see docs/how-to/hand-over-between-polling-and-cdc.md.';
+                  HINT = 'To let the connector publish, see docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc.';
     END IF;
     SELECT string_agg(format('trigger %s', tgname), '; ') INTO problems
     FROM pg_trigger WHERE tgrelid = 'public.outbox'::regclass AND NOT tgisinternal AND tgname <> 'outbox_wake_relays';

@@ -94,7 +94,7 @@ class ConnectMetricsIT {
 
     @Test
     void everythingThatTheRouterCountsIsThere() throws IOException {
-        String page = Files.readString(TestHome.path().resolve("docs/reference/router-metrics.md"));
+        String page = Files.readString(TestHome.path().resolve("docs/reference/router-options.md"));
         List<String> expected = page.lines()
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line -> series(line.split("\\|", -1)))

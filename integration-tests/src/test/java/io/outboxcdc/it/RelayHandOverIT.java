@@ -34,7 +34,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class RelayHandOverIT {
 
-    private static final String PAGE = "how-to/hand-over-between-polling-and-cdc.md";
+    private static final String PAGE = "how-to/run-the-polling-relay.md";
     private static final Duration LATER = Duration.ofMinutes(5);
     private static final int RATE = 200;
 
@@ -48,7 +48,7 @@ class RelayHandOverIT {
 
     @Test
     void fromTheConnectorToTheRelayAndBackNothingIsLostRepeatedOrOutOfOrder() throws Exception {
-        List<String> blocks = DocumentedSql.of(PAGE);
+        List<String> blocks = DocumentedSql.of(PAGE, "Switch between polling and CDC");
         String cutToRelay = blocks.get(0);
         String position = blocks.get(1);
         String isConfirmed = blocks.get(2);

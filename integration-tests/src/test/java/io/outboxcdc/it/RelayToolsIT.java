@@ -120,7 +120,7 @@ class RelayToolsIT {
                 .doesNotContain("15_event_rules.sql");
         for (String command : List.of("demo", "up")) {
             assertThat(refusal(command, "--jdbc-url", url))
-                    .contains("The polling relay publishes public.outbox in ", "hand-over-between-polling-and-cdc.md")
+                    .contains("The polling relay publishes public.outbox in ", "run-the-polling-relay.md#switch-between-polling-and-cdc")
                     .doesNotContain("30_publication.sql");
         }
     }

@@ -3,13 +3,14 @@ package io.outboxcdc.it;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs every command of the tutorial, in order and as written. */
+/** Runs every command of the tutorial's numbered steps, in order and as written. */
 @Tag("ci")
 @RequiresProgram({"psql", "timeout"})
 class TutorialIT {
@@ -18,7 +19,9 @@ class TutorialIT {
 
     @Test
     void eachStepGivesTheResultThatTheTutorialDescribes() throws Exception {
-        List<String> steps = DocumentedBlocks.of("docs/tutorial/first-event.md", "sh");
+        String page = Files.readString(TestHome.path().resolve("docs/tutorial/first-event.md"));
+        String numbered = page.substring(0, page.indexOf("## Try the demo on your own systems"));
+        List<String> steps = DocumentedBlocks.in(numbered, "sh");
         assertThat(steps).hasSize(5).startsWith("./outboxctl up\n");
 
         Outboxctl up = Outboxctl.spawn(Map.of(), "up");

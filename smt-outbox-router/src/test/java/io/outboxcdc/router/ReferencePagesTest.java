@@ -30,18 +30,13 @@ class ReferencePagesTest {
             "stale; run: mvn -pl smt-outbox-router test -Dtest=ReferencePagesTest -Ddocs.write=true";
 
     @Test
-    void theOptionsPageIsWhatTheCodeSays() throws IOException {
-        assertIsOrWrite("router-options.md", optionsPage());
+    void theOptionsAndMetricsPageIsWhatTheCodeSays() throws IOException {
+        assertIsOrWrite("router-options.md", optionsPage() + "\n" + metricsSection());
     }
 
     @Test
     void theDeadLetterPageIsWhatTheCodeSays() throws IOException {
         assertIsOrWrite("dead-letter-reasons.md", reasonsPage());
-    }
-
-    @Test
-    void theMetricsPageIsWhatTheCodeSays() throws IOException {
-        assertIsOrWrite("router-metrics.md", metricsPage());
     }
 
     private static void assertIsOrWrite(String file, String expected) throws IOException {
@@ -55,7 +50,7 @@ class ReferencePagesTest {
 
     private static String optionsPage() {
         StringBuilder page = new StringBuilder("""
-                # Options of OutboxRouter
+                # Options and metrics of OutboxRouter
 
                 Generated; do not edit. Set `transforms.<alias>.type` to `io.outboxcdc.router.OutboxRouter` and each option as
                 `transforms.<alias>.<option>`. Options of Debezium's router keep their names. The task reports all invalid options
@@ -90,11 +85,11 @@ class ReferencePagesTest {
         };
     }
 
-    private static String metricsPage() {
+    private static String metricsSection() {
         StringBuilder page = new StringBuilder("""
-                # Metrics of OutboxRouter
+                ## Metrics
 
-                Generated; do not edit. The metrics are attributes of the MBean
+                The metrics are attributes of the MBean
                 `kafka.connect:type=plugins,connector=<connector>,task=<task>,transformation=<alias>`. A tag is appended to that
                 name, as in `...,reason=KEY_MISSING`. Counters reset when the task starts. Before Connect 4.1 the alias is always
                 `outbox`, and only a connector's last router is reported.

@@ -25,7 +25,7 @@ class RecordTestsTest {
 
     @Test
     void thePageOnDifferencesNamesEachTestThatFails() {
-        assertThat(Path.of("../../docs/reference/differences-from-debezium.md"))
+        assertThat(Path.of("../../docs/how-to/switch-from-the-stock-router.md"))
                 .content()
                 .contains(IntendedFailures.OF_RECORDS.keySet())
                 .contains(IntendedFailures.OF_THE_CONNECTOR.keySet());

@@ -43,7 +43,7 @@ final class GivenPostgres {
             throw new StackException(
                     ("The polling relay publishes public.outbox in %s, so a connector must not also read it. Pass"
                                     + " --bootstrap-servers to run the demo against the relay's Kafka, or see"
-                                    + " docs/how-to/hand-over-between-polling-and-cdc.md to switch to the connector.")
+                                    + " docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc to switch to the connector.")
                             .formatted(address));
         }
         if (!walLevel.equals("logical")) {

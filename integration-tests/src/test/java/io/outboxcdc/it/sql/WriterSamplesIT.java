@@ -105,7 +105,7 @@ class WriterSamplesIT {
 
     @Test
     void theStatementsOfTheHowToForOtherLanguages() throws SQLException, IOException {
-        List<String> statements = DocumentedSql.of("how-to/write-events.md");
+        List<String> statements = DocumentedSql.of("how-to/write-events.md", "SQL from any language");
         assertThat(statements).hasSize(3);
 
         for (String statement : statements) {
