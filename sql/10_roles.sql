@@ -1,12 +1,12 @@
 -- 10  Roles of the outbox pipeline. PostgreSQL 14 to 18. May be applied again at any time.
 --
---   outbox_owner    NOLOGIN             owns the tables; upkeep runs with its rights
+--   outbox_owner    NOLOGIN             owns the tables; maintenance runs with its privileges
 --   outbox_writer   NOLOGIN             may insert events; GRANT outbox_writer TO the login roles of the applications
 --   outbox_cdc      LOGIN REPLICATION   the login of the Debezium connector
---   outbox_monitor  LOGIN, pg_monitor   the login of whatever watches the slot
+--   outbox_monitor  LOGIN, pg_monitor   the login of the slot monitor
 --
--- No role gets a password here. Until one is set, password authentication refuses the two logins.
--- A role that exists already keeps what it has; only what is missing is added.
+-- No password is set here, so password authentication rejects both logins until you set one.
+-- An existing role keeps its attributes and privileges; only missing ones are added.
 --
 -- If the installing role lacks privileges, one message lists what an administrator must run for all scripts.
 --
@@ -57,7 +57,7 @@ DECLARE
 BEGIN
     IF replication NOT IN ('on', 'off') THEN
         RAISE EXCEPTION 'setting outbox.replication is "%"', replication
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be on or off.';
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use on or off.';
     END IF;
     FOR wanted IN
         SELECT name, may_log_in, oid, rolsuper, rolcanlogin FROM (VALUES

@@ -1,20 +1,20 @@
 -- 20  The outbox and the registry of slots. PostgreSQL 14 to 18. May be applied again at any time.
 --
--- An event is one row of public.outbox, inserted in the transaction that makes it true. Its check refuses at write time
--- what the router could only send to the dead-letter topic, by the rules of 15_event_rules.sql.
+-- An event is one row of public.outbox, inserted in the same transaction as the business change. A check constraint
+-- applies the rules of 15_event_rules.sql and rejects rows that would become dead letters.
 --
--- The outbox is a plain table, or one that is partitioned by time. 25 and 26 have what either needs over the years.
+-- The outbox is a plain table or is partitioned by time. Scripts 25 and 26 install its maintenance.
 --
--- Nobody but the owner can write yet. 50_grants.sql opens the table to outbox_writer once the slot exists.
+-- Only the owner can write until the slot exists and 50_grants.sql grants INSERT to outbox_writer.
 --
 -- Settings (SET before this script, or see README.md):
 --   outbox.payload_type        jsonb (default), json, text or bytea
---   outbox.allow_null_payload  off (default) or on; on goes with the router's route.tombstone.on.empty.payload=true
+--   outbox.allow_null_payload  off (default) or on; use on with the router's route.tombstone.on.empty.payload=true
 --   outbox.max_record_bytes    1000000 (default): the router's max.record.bytes
---   outbox.topic_prefix        outbox.event. (default): what comes before aggregate_type in a topic's name
+--   outbox.topic_prefix        outbox.event. (default): the part of the topic name before aggregate_type
 --   outbox.partition_by        none (default), day or hour; for a new outbox only
 --
--- An outbox that exists already must have these seven columns; more columns are welcome. Its rows are not checked.
+-- An existing outbox must have the seven columns below, and may have more. Its rows are not checked.
 
 -- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
@@ -28,19 +28,19 @@ DECLARE
 BEGIN
     IF partition_by NOT IN ('none', 'day', 'hour') THEN
         RAISE EXCEPTION 'setting outbox.partition_by is "%"', current_setting('outbox.partition_by')
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be none, day or hour.';
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use none, day or hour.';
     END IF;
     IF payload_type NOT IN ('jsonb', 'json', 'text', 'bytea') THEN
         RAISE EXCEPTION 'setting outbox.payload_type is "%"', payload_type
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be jsonb, json, text or bytea.';
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use jsonb, json, text or bytea.';
     END IF;
     SELECT relkind = 'p' INTO is_partitioned FROM pg_class WHERE oid = to_regclass('public.outbox');
     IF FOUND THEN
         IF is_partitioned IS DISTINCT FROM (partition_by <> 'none') AND partition_by IS NOT NULL THEN
-            RAISE EXCEPTION 'setting outbox.partition_by is "%" and public.outbox is there already, %', partition_by,
+            RAISE EXCEPTION 'setting outbox.partition_by is "%" and public.outbox already exists, %', partition_by,
                     CASE WHEN is_partitioned THEN 'partitioned' ELSE 'not partitioned' END
                 USING ERRCODE = 'object_not_in_prerequisite_state',
-                      HINT = 'Leave the setting out, or see docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.';
+                      HINT = 'Omit the setting, or see docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.';
         END IF;
         RETURN;
     END IF;
@@ -105,7 +105,7 @@ BEGIN
         RAISE EXCEPTION 'table public.outbox exists and is not the outbox of this pipeline'
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   DETAIL = problems,
-                  HINT = 'Alter the table as said, or rename it and apply this script again.';
+                  HINT = 'Fix the listed problems or rename the table, then apply this script again.';
     END IF;
 END
 $shape$;
@@ -125,9 +125,9 @@ BEGIN
             PERFORM pg_sleep(least(0.05 * attempt, 1));
         END;
     END LOOP;
-    RAISE EXCEPTION 'public.outbox was in use at each of % attempts to alter it', attempts
+    RAISE EXCEPTION 'could not lock public.outbox in % attempts', attempts
         USING ERRCODE = 'lock_not_available',
-              HINT = 'See which transactions stay open: SELECT pid, state, xact_start FROM pg_stat_activity '
+              HINT = 'Find the open transactions: SELECT pid, state, xact_start FROM pg_stat_activity '
                   'WHERE xact_start IS NOT NULL ORDER BY xact_start. Then apply this script again.';
 END
 $lock$;
@@ -144,15 +144,15 @@ DECLARE
 BEGIN
     IF lower(allow_null_setting) NOT IN ('on', 'off') THEN
         RAISE EXCEPTION 'setting outbox.allow_null_payload is "%"', allow_null_setting
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be on or off.';
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use on or off.';
     END IF;
     IF max_setting !~ '^[1-9][0-9]{3,8}$' THEN
         RAISE EXCEPTION 'setting outbox.max_record_bytes is "%"', max_setting
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be a number from 1000 to 999999999.';
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use a number from 1000 to 999999999.';
     END IF;
     IF prefix COLLATE "C" !~ '^[a-zA-Z0-9._-]{1,200}$' THEN
         RAISE EXCEPTION 'setting outbox.topic_prefix is "%"', prefix
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be 1 to 200 of a-z A-Z 0-9 . _ and -.';
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use 1 to 200 characters from a-z A-Z 0-9 . _ and -.';
     END IF;
 
     -- Each ALTER only where it is needed.
@@ -287,21 +287,21 @@ GRANT SELECT ON public.outbox_slot_log TO outbox_monitor;
 GRANT INSERT ON public.outbox_slot_log TO outbox_cdc;
 
 COMMENT ON TABLE public.outbox IS
-    'Events to be published to Kafka: one row each, inserted in the transaction that makes the event true.';
+    'Events to be published to Kafka: one row each, inserted in the same transaction as the business change.';
 COMMENT ON TABLE public.outbox_slot IS
     'Replication slots that read the outbox. No partition is dropped before each of them has confirmed past it.';
 COMMENT ON COLUMN public.outbox_slot.owes_events IS
-    'true: events that the slot gave up, or lost with its WAL, were not sent again yet. Upkeep removes nothing then.';
+    'true: the slot skipped or lost events, and a replay is pending. Retention is suspended until then.';
 COMMENT ON COLUMN public.outbox_slot.transactions IS
-    'How many the server had decoded for the slot since counted_since when upkeep last looked. Fewer: it is another slot.';
+    'Transactions decoded since counted_since, as of the last maintenance run. A decrease means a recreated slot.';
 COMMENT ON COLUMN public.outbox_slot.unread_lsn IS
-    'Where the slot stood when upkeep last looked and it had no reader. Farther, and nothing decoded: it was moved by hand.';
+    'Position of the inactive slot at the last maintenance run. Movement without decoding means a manual advance.';
 COMMENT ON COLUMN public.outbox_slot.publication_oid IS
-    'The publication when upkeep last looked. Another one: what was written between the two was skipped.';
+    'OID of the publication at the last maintenance run. A change means that it was recreated, which skips events.';
 COMMENT ON COLUMN public.outbox_slot.system_identifier IS
-    'The server when upkeep last looked. Another one, as after pg_upgrade, gives the same publication another oid.';
+    'System identifier at the last maintenance run. If it changes, as after pg_upgrade, OIDs are not compared.';
 COMMENT ON COLUMN public.outbox_slot.membership_oid IS
-    'The row of table outbox_oid in pg_publication_rel when upkeep last looked. Another one: it was taken out in between.';
-COMMENT ON TABLE public.outbox_slot_log IS 'What was done to slots by outboxctl slot: advanced, dropped, made anew.';
+    'OID in pg_publication_rel at the last maintenance run. A change means that table outbox_oid left the publication.';
+COMMENT ON TABLE public.outbox_slot_log IS 'Audit log of outboxctl slot operations: advance, drop and recreate.';
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -1,19 +1,19 @@
--- 25  Upkeep: its settings, when a slot still needs an event, and the retention of a plain outbox.
+-- 25  Maintenance settings, slot checks, and retention for a plain outbox.
 -- PostgreSQL 14 to 18. May be applied again at any time.
 --
--- One rule for both kinds of outbox: an event is removed only when the retention is over *and* every slot in
--- outbox_slot exists, is not lost, and has confirmed past the event. A deleted row would still be decoded, from the WAL;
--- but should the slot be lost, the outbox is the only place from which events can be sent again.
+-- In both plain and partitioned outboxes, an event is removed only when it has expired *and* every slot in
+-- outbox_slot exists, is not lost, and has confirmed past the event. A deleted row is still decoded from the WAL,
+-- but if the slot is lost, events can be replayed only from the outbox.
 --
---   outbox_upkeep          one row of settings; change them by UPDATE, at any time
---   outbox_retention_mark  state: up to which transaction all slots have confirmed
---   outbox_look_at_slots   notes which slots have not delivered all that they seem to have confirmed
---   outbox_keep_events     notes the same of one slot, for the slot monitor, which sees more
---   outbox_slots_behind    what keeps the slots from having confirmed a position, in words; NULL when nothing does
+--   outbox_upkeep          one row of settings; change them with UPDATE at any time
+--   outbox_retention_mark  the transaction id up to which all slots have confirmed
+--   outbox_look_at_slots   marks slots that skipped events as having a replay pending
+--   outbox_keep_events     marks one slot in the same way, for gaps that the slot monitor detects
+--   outbox_slots_behind    explains why the slots have not confirmed a position; NULL if they have
 --   outbox_delete_old      deletes one batch of old rows from a plain outbox
 --
--- They run with the owner's rights and may be called by members of outbox_owner only; outbox_keep_events also by
--- outbox_monitor.
+-- The functions run with the owner's privileges. Only members of outbox_owner can call them, except that
+-- outbox_monitor can call outbox_keep_events.
 --
 -- Settings: outbox.partition_by, as in 20_outbox.sql.
 
@@ -53,16 +53,16 @@ WHERE NOT EXISTS (SELECT FROM public.outbox_upkeep);
 INSERT INTO public.outbox_retention_mark (only_row)
 SELECT true WHERE NOT EXISTS (SELECT FROM public.outbox_retention_mark);
 
-COMMENT ON TABLE public.outbox_upkeep IS 'Settings of the upkeep of the outbox: one row.';
-COMMENT ON COLUMN public.outbox_upkeep.partition_by IS 'day or hour; NULL: partitions are not ours to make.';
+COMMENT ON TABLE public.outbox_upkeep IS 'Maintenance and retention settings, in a single row.';
+COMMENT ON COLUMN public.outbox_upkeep.partition_by IS 'day or hour; NULL: maintenance creates no partitions.';
 COMMENT ON COLUMN public.outbox_upkeep.make_ahead IS
-    'How far ahead partitions are made. Without upkeep for this long, no event can be written.';
+    'How far ahead partitions are created. Inserts fail if maintenance does not run for this long.';
 COMMENT ON COLUMN public.outbox_upkeep.retention IS
-    'How long events stay in the outbox. Longer than the longest time in which a lost slot is noticed and repaired.';
+    'How long events stay in the outbox. Must exceed the time needed to detect and recover a lost slot.';
 COMMENT ON COLUMN public.outbox_upkeep.keep_sealed IS
     'true: a sealed partition is kept until its archived_at in outbox_partition is set.';
 COMMENT ON COLUMN public.outbox_upkeep.lock_timeout_ms IS
-    'How long a lock that writers would queue behind is waited for, in milliseconds.';
+    'Maximum wait for a lock that blocks writers, in milliseconds.';
 COMMENT ON COLUMN public.outbox_upkeep.batch_rows IS 'How many rows of a plain outbox one transaction deletes.';
 COMMENT ON COLUMN public.outbox_upkeep.audit_rows IS
     'How many records of dropped partitions, and of slot operations, are kept once they are older than the retention.';
@@ -75,8 +75,8 @@ CREATE OR REPLACE FUNCTION public.outbox_upkeep_begins() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $begins$
 BEGIN
     IF NOT pg_try_advisory_xact_lock(hashtextextended('outbox upkeep', 0)) THEN
-        RAISE EXCEPTION 'another upkeep of the outbox is running'
-            USING ERRCODE = 'lock_not_available', HINT = 'Nothing is wrong: let it end.';
+        RAISE EXCEPTION 'maintenance of the outbox is already running'
+            USING ERRCODE = 'lock_not_available', HINT = 'Wait for the other run to finish.';
     END IF;
     PERFORM set_config('lock_timeout', (SELECT lock_timeout_ms || 'ms' FROM public.outbox_upkeep), true);
 END
@@ -206,7 +206,7 @@ BEGIN
         RETURN;
     END IF;
     kept_because := coalesce(
-        (SELECT 'the polling relay publishes the outbox, and removes what it has published' FROM pg_attribute
+        (SELECT 'the polling relay publishes the outbox, and deletes published rows itself' FROM pg_attribute
          WHERE attrelid = 'public.outbox'::regclass AND attname = 'published_at' AND NOT atthasdef),
         public.outbox_slots_behind(NULL));
     IF kept_because IS NOT NULL THEN
@@ -244,7 +244,7 @@ BEGIN
     GET DIAGNOSTICS deleted = ROW_COUNT;
     IF deleted = 0 AND EXISTS (SELECT FROM public.outbox WHERE created_at < now() - settings.retention) THEN
         kept_because := coalesce(public.outbox_slots_behind(mark.pending_lsn),
-            'the rows that are old enough were written after the last look at the slots');
+            'the expired rows were written after the last slot check');
     END IF;
 END
 $delete$;

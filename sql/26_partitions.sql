@@ -1,19 +1,19 @@
--- 26  Upkeep of a partitioned outbox. PostgreSQL 14 to 18. May be applied again at any time.
+-- 26  Maintenance of a partitioned outbox. PostgreSQL 14 to 18. May be applied again at any time.
 --
--- The life of a partition, one row of outbox_partition from its making to after its end:
+-- A row of outbox_partition tracks each partition through these stages:
 --
---   made     ahead of time: CREATE TABLE LIKE, then ATTACH, which no writer waits for. No DEFAULT partition: it would
---            be searched under an exclusive lock at each ATTACH, and it forbids a concurrent detach
---   closed   when the retention is over: no row can be written into it from here on, in any transaction
---   sealed   detached; the WAL insert position that is read then is noted: all its events lie before it
+--   created  in advance, with CREATE TABLE LIKE and ATTACH, which do not block writers. There is no DEFAULT partition:
+--            each ATTACH would scan it under an exclusive lock, and it prevents a concurrent detach
+--   closed   when it has expired: a constraint rejects new rows from every transaction
+--   sealed   detached, with the current WAL insert position recorded; all its events precede that position
 --   dropped  when every slot in outbox_slot exists, is not lost, and has confirmed past the position
 --
--- Why closed: while a partition is being detached concurrently, a transaction at REPEATABLE READ may still write into it,
--- and such a row is not decoded as one of the outbox.
+-- Closing comes first because a REPEATABLE READ transaction can still write to a partition during a concurrent detach,
+-- and that row would not be published.
 --
--- These functions do one step each, in one short transaction. They run with the owner's rights and may be called by
--- members of outbox_owner only. Whoever can, detaches with CONCURRENTLY between outbox_close_partition and
--- outbox_detach_partition, as outboxctl does; 27_maintain.sql has the procedure for those who cannot.
+-- Each function performs one step in a short transaction, with the owner's privileges. Only members of outbox_owner can
+-- call them. If possible, detach with CONCURRENTLY between outbox_close_partition and outbox_detach_partition, as
+-- outboxctl does. Otherwise use the procedure in 27_maintain.sql.
 --
 -- Settings: none; see outbox_upkeep.
 
@@ -36,14 +36,14 @@ CREATE TABLE IF NOT EXISTS public.outbox_partition (
 );
 
 COMMENT ON TABLE public.outbox_partition IS
-    'What became of each partition of the outbox. The latest audit_rows rows of dropped partitions are kept.';
+    'Lifecycle of each outbox partition. The latest audit_rows rows of dropped partitions are kept.';
 COMMENT ON COLUMN public.outbox_partition.sealed_lsn IS
-    'All its events lie before this position. It is dropped only when all slots have confirmed it.';
+    'WAL position after the last event. The partition is dropped only when all slots have confirmed it.';
 COMMENT ON COLUMN public.outbox_partition.archived_at IS
-    'Set it when a sealed partition is in your archive and may be dropped; asked for only with keep_sealed.';
-COMMENT ON COLUMN public.outbox_partition.dropped_after IS 'What the slots had confirmed, or who dropped it.';
+    'Set it when a sealed partition is in your archive and may be dropped; required only with keep_sealed.';
+COMMENT ON COLUMN public.outbox_partition.dropped_after IS 'Confirmed slot positions at the drop, or a note of a manual drop.';
 COMMENT ON COLUMN public.outbox_partition.kept_because IS
-    'Why it was not sealed or not dropped when it was due and last looked at.';
+    'Why the last maintenance run did not seal or drop this expired partition.';
 
 -- Up to 24 partitions that are missing. Locks: SHARE UPDATE EXCLUSIVE on the outbox, which writers do not wait for.
 CREATE OR REPLACE FUNCTION public.outbox_make_partitions(root_name text DEFAULT 'public.outbox')

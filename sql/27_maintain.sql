@@ -1,13 +1,12 @@
--- 27  All of the upkeep in one call, for pg_cron and the like. PostgreSQL 14 to 18. May be applied again at any time.
+-- 27  All maintenance in one call, for pg_cron or similar. PostgreSQL 14 to 18. May be applied again at any time.
 --
 --   CALL public.outbox_maintain()
 --
--- makes the partitions that will be needed, deletes old rows of a plain outbox, seals at most one partition and drops
--- those that no slot needs any more. Each step is a transaction of its own, so it must be called outside of one.
+-- creates upcoming partitions, deletes expired rows of a plain outbox, seals at most one partition, and drops those
+-- that no slot needs. Each step commits, so call it outside a transaction.
 --
--- A partition is detached under a lock that writers wait for: for lock_timeout_ms at most, then the procedure lets them
--- through and tries again, ten times with growing pauses. Where that never finds a gap, run outboxctl maintain, which
--- detaches without such a lock.
+-- Detaching a partition needs a lock that blocks writers. The procedure waits at most lock_timeout_ms for it, and tries
+-- ten times with backoff. If it never gets the lock, run outboxctl maintain, which detaches concurrently.
 --
 -- Run as: a member of outbox_owner. Settings: none; see outbox_upkeep.
 

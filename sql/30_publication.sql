@@ -1,15 +1,14 @@
 -- 30  The publication and its guard. PostgreSQL 14 to 18. May be applied again at any time.
 --
--- It publishes the inserts of public.outbox and nothing else, through the partition root: without that a partitioned
--- outbox publishes under the names of its partitions, which the connector filters out, and no error shows.
--- From 15 on it has a column list of every column except created_at, which saves the connector a quarter of its work, and
--- except those of 65_polling.sql.
--- Apply this script again after a column was added to the outbox.
+-- Publishes only the inserts of public.outbox, through the partition root. Otherwise rows would carry partition names,
+-- and the connector would silently filter them out.
+-- From PostgreSQL 15, a column list omits created_at, which saves the connector a quarter of its work, and the columns
+-- of 65_polling.sql. Reapply this script after adding a column to the outbox.
 --
--- The publication comes before the slot: decoding looks it up as it was when a row was written, so a slot older than
--- its publication is stuck. For the same reason it is altered here, never dropped and made anew.
--- An event trigger refuses the drop to others too: 18 skips what is written without a publication, and no error shows.
--- A role that may not make event triggers gets a warning in its place.
+-- The publication must exist before the slot, because decoding uses the publication as it was when each row was written.
+-- For the same reason, this script alters an existing publication and never recreates it.
+-- An event trigger prevents dropping it: PostgreSQL 18 silently skips rows written without a publication.
+-- If the installing role cannot create event triggers, the script warns and continues.
 --
 -- With shards there is one publication for each, named <publication>_1_of_4 and so on, whose row filter hashes aggregate_id.
 -- While their number changes, the publications that take no rows say so in their comment, which any role can read.
@@ -54,7 +53,7 @@ BEGIN
     END IF;
     IF lower(created_at_setting) NOT IN ('on', 'off') THEN
         RAISE EXCEPTION 'setting outbox.publish_created_at is "%"', created_at_setting
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be on or off.';
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use on or off.';
     END IF;
     IF outbox_table IS NULL THEN
         RAISE EXCEPTION 'table public.outbox does not exist in database %', current_database()
@@ -64,7 +63,7 @@ BEGIN
     IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = outbox_table AND attname = 'published_at' AND NOT atthasdef) THEN
         RAISE EXCEPTION 'the polling relay publishes public.outbox'
             USING ERRCODE = 'object_not_in_prerequisite_state',
-                  HINT = 'Apply 10, 15, 20 and 65 alone. To let the connector publish, see '
+                  HINT = 'Apply only scripts 10, 15, 20 and 65. To switch to the connector, see '
                       'docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc.';
     END IF;
 
@@ -141,14 +140,14 @@ BEGIN
                 WHERE prpubid = existing.oid AND prqual IS NOT NULL AND row_filter IS NULL) AS s;
         END IF;
         IF strangers IS NOT NULL THEN
-            RAISE EXCEPTION 'publication % exists and is not the one of the outbox alone', publication
+            RAISE EXCEPTION 'publication % exists and does not publish exactly the outbox', publication
                 USING ERRCODE = 'object_not_in_prerequisite_state',
                       DETAIL = strangers,
                       HINT = CASE WHEN EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = existing.oid
                               AND prrelid = to_regclass('public.outbox_unpartitioned'))
-                          THEN 'The outbox was moved to partitions. When and how the former table leaves the publication is in '
+                          THEN 'The outbox was moved to partitions. To remove the former table from the publication, see '
                               'docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox, step 3.'
-                          ELSE 'Take another name: SET outbox.publication_name = ''...'', and the same in '
+                          ELSE 'Choose another name: SET outbox.publication_name = ''...'', and the same in '
                               'publication.name of the connector. Do not drop a publication that a slot reads.' END;
         END IF;
 
@@ -214,10 +213,10 @@ BEGIN
         RAISE EXCEPTION '% is refused: publication % publishes public.outbox, and a slot may read it: %', TG_TAG, publication, slots
             USING ERRCODE = 'object_in_use',
                   DETAIL = CASE WHEN is_dropped THEN 'It would drop the publication.'
-                      ELSE 'It would drop a published column, and with that take the outbox out of the publication.' END ||
-                      ' Events that are written then are not delivered, also when that is put right.',
+                      ELSE 'It would drop a published column, which removes the outbox from the publication.' END ||
+                      ' Events written afterwards would be skipped, and restoring the publication would not deliver them.',
                   HINT = CASE WHEN is_dropped
-                      THEN 'To give the pipeline up, drop the slot first. Where no slot reads this publication: '
+                      THEN 'To remove the pipeline, drop the slot first. If no slot reads this publication: '
                           'SET outbox.allow_publication_drop = on.'
                       ELSE 'Apply 30_publication.sql with outbox.publish_created_at = on, drop the column, and apply the '
                           'script again as before.' END || ' See docs/how-to/recover-a-slot.md#after-a-dropped-publication.';
@@ -247,8 +246,8 @@ BEGIN
     ALTER EVENT TRIGGER outbox_guard_publication ENABLE ALWAYS;
 -- Tried, not asked of pg_roles: services let administrators who are no superusers make event triggers.
 EXCEPTION WHEN insufficient_privilege THEN
-    RAISE WARNING 'event trigger outbox_guard_publication, which refuses to drop the publication of the outbox, is missing, '
-        'disabled or out of date, and role % may not make it. Let a superuser, or the administrator of the service, apply '
+    RAISE WARNING 'event trigger outbox_guard_publication, which prevents dropping the publication of the outbox, is missing, '
+        'disabled or out of date, and role % cannot create it. Ask a superuser or the service administrator to apply '
         '30_publication.sql with the same settings.', current_user
         USING DETAIL = SQLERRM;
 END

@@ -1,10 +1,10 @@
 -- 40  The replication slot. PostgreSQL 14 to 18. May be applied again at any time.
 --
--- A logical slot cannot be made in a transaction that has written, so this script writes nothing and belongs in a
--- transaction of its own. Making a slot waits for all transactions that have written and are still open.
+-- Run this script in its own transaction: a logical slot cannot be created in a transaction that has written.
+-- Slot creation waits for all open write transactions.
 --
--- What commits before the slot exists is never seen. So the slot comes before any application may write (50), and
--- this script refuses to make a slot again that is registered and gone: that would hide a gap.
+-- Events committed before the slot exists are never published, so applications get write access only in script 50.
+-- This script refuses to recreate a registered slot that is missing, because that would hide a gap.
 --
 -- Settings (SET before this script, or see README.md):
 --   outbox.replication       as in 10_roles.sql; off skips this script
@@ -39,7 +39,7 @@ BEGIN
     END IF;
     IF lower(failover_setting) NOT IN ('on', 'off') THEN
         RAISE EXCEPTION 'setting outbox.slot_failover is "%"', failover_setting
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be on or off.';
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use on or off.';
     END IF;
     IF to_regclass('public.outbox_slot') IS NULL THEN
         RAISE EXCEPTION 'table public.outbox_slot does not exist in database %', current_database()
@@ -58,7 +58,7 @@ BEGIN
         IF NOT EXISTS (SELECT FROM pg_publication WHERE pubname = publication) THEN
             RAISE EXCEPTION 'publication % does not exist in database %', publication, current_database()
                 USING ERRCODE = 'undefined_object',
-                      HINT = 'Apply 30_publication.sql first: a slot that is older than its publication is stuck.';
+                      HINT = 'Apply 30_publication.sql first: a slot that is older than its publication cannot stream.';
         END IF;
 
         SELECT * INTO existing FROM pg_replication_slots WHERE slot_name = slot;
@@ -73,7 +73,7 @@ BEGIN
                 WHEN existing.temporary THEN
                     problem := 'it is temporary';
                 WHEN existing.wal_status = 'lost' THEN
-                    problem := 'it is lost: the server has dropped WAL that it had not delivered';
+                    problem := 'it is lost: the server has removed WAL that it had not delivered';
                     remedy := 'See "When a slot is lost or gone" in sql/README.md.';
                 ELSE
                     NULL;
@@ -82,12 +82,12 @@ BEGIN
                 RAISE EXCEPTION 'slot % exists and cannot be used for the outbox', slot
                     USING ERRCODE = 'object_not_in_prerequisite_state',
                           DETAIL = problem,
-                          HINT = coalesce(remedy, 'Take another name: SET outbox.slot_name = ''...'', and the same in '
+                          HINT = coalesce(remedy, 'Choose another name: SET outbox.slot_name = ''...'', and the same in '
                               'slot.name of the connector.');
             END IF;
             IF has_failover AND lower(failover_setting) = 'on' THEN
                 IF NOT existing.failover THEN
-                    RAISE WARNING 'slot % was made without failover and stays so', slot
+                    RAISE WARNING 'slot % was created without failover, and this script does not change that', slot
                         USING HINT = 'Over a replication connection: ALTER_REPLICATION_SLOT ' || slot || ' (FAILOVER true)';
                 END IF;
             END IF;
@@ -110,13 +110,13 @@ BEGIN
         SELECT string_agg(pid::text, ', ') INTO writers
         FROM pg_stat_activity WHERE backend_xid IS NOT NULL AND pid <> pg_backend_pid();
         IF writers IS NOT NULL THEN
-            RAISE NOTICE 'making slot % waits for the open transactions of pid %', slot, writers;
+            RAISE NOTICE 'creating slot % waits for the open transactions of pid %', slot, writers;
         END IF;
         -- In a statement of its own: outbox_cdc, who may run this script, must not read the rows.
         IF has_table_privilege('public.outbox', 'SELECT') AND NOT EXISTS (SELECT FROM pg_publication
                 WHERE pubname = publication AND obj_description(oid, 'pg_publication') = 'resharding: prepared') THEN
             IF EXISTS (SELECT FROM public.outbox) THEN
-                RAISE WARNING 'rows that are in public.outbox already come before slot % and will not be published', slot
+                RAISE WARNING 'existing rows of public.outbox precede slot % and will not be published', slot
                     USING HINT = 'To publish them, see step 3 of docs/how-to/recover-a-slot.md#without-outboxctl.';
             END IF;
         END IF;

@@ -1,11 +1,11 @@
 -- 50  Registers the slot, then lets applications write. PostgreSQL 14 to 18. May be applied again at any time.
 --
--- Refuses when the slot is missing or lost: whatever an application commits must come after the slot.
+-- Fails if the slot is missing or lost, because events committed without it would not be published.
 --
---   outbox_writer    INSERT on outbox, nothing else: no reading, no changing, no deleting
---   outbox_cdc       the slot and its decoding come with REPLICATION; no right on the table's rows is needed
---   outbox_monitor   SELECT on outbox_slot, beside pg_monitor; of outbox the columns that tell which events there are,
---                    in which order they were committed and when: no payload, no headers
+--   outbox_writer    only INSERT on outbox
+--   outbox_cdc       no privilege on outbox; REPLICATION is enough to read the slot
+--   outbox_monitor   pg_monitor, and SELECT on outbox_slot and on the outbox columns that give an event's identity,
+--                    commit order and time, but not on payload or headers
 --
 -- Settings (SET before this script, or see README.md):
 --   outbox.replication       as in 10_roles.sql; off needs no slot, unless one is already registered
@@ -45,10 +45,10 @@ BEGIN
             problem := 'it is lost';
         END IF;
         IF problem IS NOT NULL THEN
-            RAISE EXCEPTION 'nobody may write to the outbox yet: slot % is not ready', slot
+            RAISE EXCEPTION 'cannot grant write access to the outbox: slot % is not ready', slot
                 USING ERRCODE = 'object_not_in_prerequisite_state',
                       DETAIL = problem,
-                      HINT = 'Apply 40_slot.sql first. What is written before the slot exists is never published.';
+                      HINT = 'Apply 40_slot.sql first. Events written before the slot exists are never published.';
         END IF;
 
         INSERT INTO public.outbox_slot AS registered (slot_name, publication_name, registered_lsn)

@@ -1,27 +1,27 @@
 -- 65  The outbox for the polling relay, which needs no replication slot. PostgreSQL 14 to 18. May be applied again at any
 -- time. Does nothing unless the setting outbox.polling is on.
 --
---   outbox.seq           order of the inserts; that of the commits too within an aggregate whose row the writer locks. Rows that
---                        are there already get theirs by the transactions that wrote them
---   outbox.published_at  when the relay published the event; NULL: it is still to be published
---   outbox.attempts      how often publishing it failed
---   outbox_shard         the shards and who has the lease on each; batch is the last one whose rows are marked
---   public.outbox_relay  the instances that run, so that each takes its share of the shards
---   outbox_relay, role   LOGIN: reads the outbox, marks and deletes its rows; no right to insert
+--   outbox.seq           insert order, which is an aggregate's commit order if writers lock its row. Existing rows
+--                        are numbered in transaction order
+--   outbox.published_at  when the relay published the event; NULL if pending
+--   outbox.attempts      number of failed publish attempts
+--   outbox_shard         shards and their leases; batch is the last batch marked as published
+--   public.outbox_relay  running instances, which divide the shards among themselves
+--   outbox_relay, role   LOGIN: reads the outbox, marks and deletes its rows; cannot insert
 --
--- Writers are let in here, too: what was written before a relay runs waits in the table.
+-- This script also grants INSERT to writers. Events wait in the table until a relay runs.
 --
--- Who publishes is told by the default of published_at. It has none where the relay publishes. Where a slot is registered
--- when the column is added, the default is now(): the connector publishes, and the relay finds nothing, until
--- docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc is followed.
+-- The default of published_at selects the publisher: without a default, the relay publishes. If a slot is registered
+-- when the column is added, the default is now(), and the connector keeps publishing until you follow
+-- docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc.
 --
--- Adding the columns rewrites the table, and writers wait meanwhile: let it be small. A partitioned outbox is refused.
+-- Adding the columns rewrites the table and blocks writers, so keep it small. A partitioned outbox is not supported.
 --
 -- Settings (SET before this script, or see README.md):
---   outbox.polling         off (default) or on; off leaves what is there as it is
---   outbox.polling_shards  4 (default): how many relays can share the work, 1 to 64; for new columns only
---   outbox.polling_notify  on (default) or off: whether an INSERT wakes a relay that sleeps. Set it to off where writers
---                          commit in two phases (XA): PostgreSQL refuses PREPARE TRANSACTION after a NOTIFY
+--   outbox.polling         off (default) or on; off leaves installed objects unchanged
+--   outbox.polling_shards  4 (default): how many relays can share the work, 1 to 64; first installation only
+--   outbox.polling_notify  on (default) or off: whether an INSERT wakes an idle relay. Set it to off if writers
+--                          use two-phase commit (XA): PostgreSQL refuses PREPARE TRANSACTION after a NOTIFY
 
 -- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
@@ -40,15 +40,15 @@ DECLARE
 BEGIN
     IF polling NOT IN ('on', 'off') THEN
         RAISE EXCEPTION 'setting outbox.polling is "%"', polling
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be on or off.';
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use on or off.';
     END IF;
     IF wake NOT IN ('on', 'off') THEN
         RAISE EXCEPTION 'setting outbox.polling_notify is "%"', wake
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be on or off.';
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use on or off.';
     END IF;
     IF shards_setting !~ '^([1-9]|[1-5][0-9]|6[0-4])$' THEN
         RAISE EXCEPTION 'setting outbox.polling_shards is "%"', shards_setting
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be a number from 1 to 64.';
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use a number from 1 to 64.';
     END IF;
     IF polling = 'off' THEN
         RETURN;
@@ -60,8 +60,8 @@ BEGIN
     IF EXISTS (SELECT FROM pg_class WHERE oid = outbox AND relkind = 'p') THEN
         RAISE EXCEPTION 'table public.outbox is partitioned'
             USING ERRCODE = 'object_not_in_prerequisite_state',
-                  HINT = 'The relay needs a plain outbox, and removes what it has published by itself. '
-                      'A partitioned one is for the connector.';
+                  HINT = 'The relay needs an unpartitioned outbox, and deletes published rows itself. '
+                      'Use the connector for a partitioned outbox.';
     END IF;
 
     IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'outbox_relay') THEN
@@ -111,7 +111,7 @@ BEGIN
         JOIN pg_attribute a ON a.attrelid = outbox AND a.attname = w.name AND NOT a.attisdropped) AS columns
     WHERE actual <> type;
     IF problem IS NOT NULL THEN
-        RAISE EXCEPTION 'table public.outbox has columns of these names that are not the relay''s'
+        RAISE EXCEPTION 'table public.outbox has columns that conflict with the relay''s'
             USING ERRCODE = 'object_not_in_prerequisite_state', DETAIL = problem,
                   HINT = 'Rename them, then apply this script again.';
     END IF;
@@ -134,7 +134,7 @@ BEGIN
     ELSIF shards <> shards_setting::int THEN
         RAISE EXCEPTION 'setting outbox.polling_shards is "%" and the outbox has % shards', shards_setting, shards
             USING ERRCODE = 'object_not_in_prerequisite_state',
-                  HINT = 'Leave the setting out. To change it, stop all relays in an orderly way, '
+                  HINT = 'Omit the setting. To change it, stop all relays gracefully, run '
                       'DELETE FROM public.outbox_shard; DROP INDEX public.outbox_unpublished; then apply this again.';
     END IF;
 END
@@ -228,10 +228,10 @@ BEGIN
     GRANT SELECT ON public.outbox_shard, public.outbox_relay TO outbox_monitor;
     GRANT SELECT (id, aggregate_type, aggregate_id, created_at, xmin, xmax, cmin, seq, published_at, attempts)
         ON public.outbox TO outbox_monitor;
-    COMMENT ON TABLE public.outbox_shard IS 'Leases of the polling relay, and the last batch of each shard that is marked.';
-    COMMENT ON TABLE public.outbox_relay IS 'Instances of the polling relay that run.';
+    COMMENT ON TABLE public.outbox_shard IS 'Leases of the polling relay, and the last batch of each shard marked as published.';
+    COMMENT ON TABLE public.outbox_relay IS 'Running instances of the polling relay.';
     COMMENT ON COLUMN public.outbox.published_at IS
-        'When the relay published the event; NULL: not yet. With a default, new events are not the relay''s.';
+        'When the relay published the event; NULL if pending. If the column has a default, the relay ignores new events.';
 END
 $access$;
 

@@ -1,16 +1,16 @@
--- 70  The inbox: what a consumer has seen. PostgreSQL 14 to 18. May be applied again at any time.
+-- 70  The inbox, which deduplicates a consumer's messages. PostgreSQL 14 to 18. May be applied again at any time.
 --
--- Belongs into the database that the consumer writes its effects into, since claim and effect share a transaction. That
--- may be another database than the outbox's: this script needs none of the others.
+-- Install it in the database that the consumer writes to, because a claim and its effect share a transaction.
+-- That need not be the outbox's database: this script depends on no other.
 --
---   inbox          one row for each message that a consumer has taken responsibility for
---   inbox_message  messages that wait: those behind one that failed, or all in the store-then-process variant
+--   inbox          one row for each message that a consumer has claimed
+--   inbox_message  unprocessed messages: failed ones, later ones with the same key, and all in store-then-process mode
 --
--- A message is known by consumer *and* message id: two consumers that share an inbox each handle it once.
+-- A claim is keyed by consumer *and* message id: two consumers that share an inbox each handle it once.
 --
---   inbox_owner     NOLOGIN  owns the tables; retention runs with its rights
---   inbox_consumer  NOLOGIN  claims and works; GRANT inbox_consumer TO the login roles of the consumers.
---                            It may not delete from inbox: what forgets a claim lets a repeat through.
+--   inbox_owner     NOLOGIN  owns the tables; retention runs with its privileges
+--   inbox_consumer  NOLOGIN  claims and processes messages; GRANT inbox_consumer TO the login roles of the consumers.
+--                            It cannot delete from inbox, because a deleted claim would let a duplicate through.
 --
 -- Settings: none.
 -- Run as:   a role with CREATEROLE, or the owner of the database when the two roles exist and it is a member of
@@ -84,8 +84,8 @@ BEGIN
         RAISE EXCEPTION 'table public.inbox exists and is not the inbox of this pipeline'
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   DETAIL = problems,
-                  HINT = 'ALTER TABLE public.inbox RENAME TO inbox_old, apply this script again, then keep the rows as '
-                      'docs/how-to/use-the-inbox.md#migrate-an-existing-inbox says.';
+                  HINT = 'ALTER TABLE public.inbox RENAME TO inbox_old, apply this script again, then migrate the rows: see '
+                      'docs/how-to/use-the-inbox.md#migrate-an-existing-inbox.';
     END IF;
 END
 $shape$;
@@ -216,8 +216,8 @@ GRANT SELECT, INSERT, UPDATE, DELETE ON public.inbox_message TO inbox_consumer;
 GRANT SELECT (consumer, state) ON public.inbox_message TO pg_monitor;
 
 COMMENT ON TABLE public.inbox IS
-    'Messages that a consumer has taken responsibility for: claimed in the transaction of their effect.';
+    'Message ids claimed by each consumer, for deduplication. A claim commits together with its effect.';
 COMMENT ON TABLE public.inbox_message IS
-    'Messages that wait for their turn: behind one that failed, or for the processor of the store-then-process variant.';
+    'Unprocessed messages: failed ones, later ones with the same key, and all in store-then-process mode.';
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -1,8 +1,8 @@
--- Takes the rows of an older inbox, whose key is the message id alone, into public.inbox. PostgreSQL 14 to 18. May be
--- applied again at any time: rows that are there already are left as they are, and the older table is not changed.
+-- Copies the rows of an older inbox, keyed by message id alone, into public.inbox. PostgreSQL 14 to 18.
+-- Safe to reapply: existing rows and the older table are not changed.
 --
--- The older rows do not say who has handled a message, so the consumers are named here: every one that has used the table
--- until now and is to go on. A consumer that is not named takes old messages for new ones.
+-- The older rows do not record their consumer, so list every consumer that used the table and will keep running.
+-- An unlisted consumer would process redelivered messages again.
 --
 -- Settings (SET before this script):
 --   inbox.old_table        the older table, for example public.inbox_old (required)
@@ -39,7 +39,7 @@ BEGIN
     old_table := to_regclass(old_table_setting);
     IF old_table IS NULL OR old_table = 'public.inbox'::regclass THEN
         RAISE EXCEPTION 'setting inbox.old_table is "%"', old_table_setting
-            USING ERRCODE = 'undefined_table', HINT = 'Give the older table, with its schema.';
+            USING ERRCODE = 'undefined_table', HINT = 'Use the schema-qualified name of the old table.';
     END IF;
     SELECT string_agg(w.name, ', ') INTO strange
     FROM unnest(ARRAY[id_column, time_column]) AS w (name)
@@ -67,7 +67,7 @@ BEGIN
         old_table)
     USING names;
     GET DIAGNOSTICS taken = ROW_COUNT;
-    RAISE NOTICE '% rows taken over from % for %', taken, old_table, array_to_string(names, ', ');
+    RAISE NOTICE '% rows copied from % for %', taken, old_table, array_to_string(names, ', ');
 END
 $migration$;
 

@@ -1,8 +1,8 @@
--- From a plain outbox to a partitioned one, first part: makes public.outbox_next beside the outbox, partitioned, with the
--- same columns and checks, in the same publications. PostgreSQL 14 to 18. May be applied again before the swap,
--- also to make more partitions. Nobody waits for it. See docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.
+-- Partitions a plain outbox, step 1: creates the partitioned table public.outbox_next with the same columns, checks and
+-- publications. PostgreSQL 14 to 18. Does not block writers. Safe to reapply before the swap, which adds partitions.
+-- See docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.
 --
--- Settings: outbox.partition_by, day (default) or hour. Applied again, it may be left out, and must not be another one.
+-- Settings: outbox.partition_by, day (default) or hour. When reapplying, omit it or use the same value.
 -- Run as:   a superuser, or the owner of the database as a member of outbox_owner.
 
 -- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
@@ -19,7 +19,7 @@ DECLARE
 BEGIN
     IF wanted NOT IN ('day', 'hour') THEN
         RAISE EXCEPTION 'setting outbox.partition_by is "%"', wanted
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'It may be day or hour.';
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use day or hour.';
     END IF;
     IF (SELECT relkind FROM pg_class WHERE oid = 'public.outbox'::regclass) = 'p' THEN
         RAISE EXCEPTION 'public.outbox is partitioned already'
@@ -29,13 +29,13 @@ BEGIN
             AND NOT atthasdef AND NOT attisdropped) THEN
         RAISE EXCEPTION 'the polling relay publishes public.outbox'
             USING ERRCODE = 'object_not_in_prerequisite_state',
-                  DETAIL = 'It needs a plain outbox, and would not find what it has not published yet.',
-                  HINT = 'To let the connector publish, see docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc.';
+                  DETAIL = 'The relay needs an unpartitioned outbox, and would miss its pending events.',
+                  HINT = 'To switch to the connector, see docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc.';
     END IF;
     SELECT string_agg(format('trigger %s', tgname), '; ') INTO problems
     FROM pg_trigger WHERE tgrelid = 'public.outbox'::regclass AND NOT tgisinternal AND tgname <> 'outbox_wake_relays';
     IF problems IS NOT NULL AND to_regclass('public.outbox_next') IS NULL THEN
-        RAISE WARNING 'not taken over by public.outbox_next: %', problems
+        RAISE WARNING 'not copied to public.outbox_next: %', problems
             USING HINT = 'Create them on public.outbox_next before the swap.';
     END IF;
 
@@ -51,8 +51,8 @@ BEGIN
     IF wanted <> prepared THEN
         RAISE EXCEPTION 'setting outbox.partition_by is "%" and public.outbox_next is partitioned by %', wanted, prepared
             USING ERRCODE = 'object_not_in_prerequisite_state',
-                  HINT = format('Leave the setting out to go on by %s. To change it, undo this step as '
-                      'docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox says, then apply this script again.', prepared);
+                  HINT = format('Omit the setting to keep partitioning by %s. To change it, undo this step as described in '
+                      'docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox, then apply this script again.', prepared);
     END IF;
     WHILE EXISTS (SELECT FROM public.outbox_make_partitions('public.outbox_next')) LOOP
     END LOOP;

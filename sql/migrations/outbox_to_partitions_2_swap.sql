@@ -1,12 +1,12 @@
--- From a plain outbox to a partitioned one, second part: public.outbox_next becomes public.outbox, and what was the outbox
--- stays as public.outbox_unpartitioned, closed to writers, until upkeep drops it by the rule of every sealed partition.
--- PostgreSQL 14 to 18. Applied again it does nothing. See docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.
+-- Partitions a plain outbox, step 2: public.outbox_next becomes public.outbox. The old table remains as
+-- public.outbox_unpartitioned, closed to writers, until maintenance drops it like any sealed partition.
+-- PostgreSQL 14 to 18. Safe to reapply. See docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.
 --
--- The swap needs the outbox to itself for a moment. It waits for that no longer than lock_timeout_ms of outbox_upkeep, so
--- writers queue no longer; then it lets them through and tries again. A statement that waits finds the new outbox.
+-- The swap briefly takes an exclusive lock. Each attempt waits at most lock_timeout_ms of outbox_upkeep, which limits
+-- how long writers block. A blocked statement continues on the new outbox.
 --
 -- Settings: none.
--- Run as:   as the first part, in a transaction that has not touched the outbox before.
+-- Run as:   the role of step 1, in a transaction that has not touched the outbox before.
 
 -- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
@@ -36,7 +36,7 @@ BEGIN
                   DETAIL = 'It must exist, have partitions for a day ahead, and be in every publication of the outbox.',
                   HINT = 'Apply outbox_to_partitions_1_prepare.sql.';
     END IF;
-    -- What was changed since it was prepared, and what would go on with the old table, which is closed.
+    -- What was changed since it was prepared, and what would stay with the old table, which is closed.
     SELECT string_agg(difference, '; ' ORDER BY difference) INTO problems FROM (
         SELECT format('column %s is not the same in public.outbox_next', attname) AS difference
         FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
@@ -47,10 +47,10 @@ BEGIN
         WHERE refclassid = 'pg_class'::regclass AND refobjid = 'public.outbox'::regclass
           AND classid IN ('pg_rewrite'::regclass, 'pg_proc'::regclass, 'pg_policy'::regclass)
         UNION
-        SELECT format('foreign key %s of %s would go on with the old table', conname, conrelid::regclass) FROM pg_constraint
+        SELECT format('foreign key %s of %s would stay with the old table', conname, conrelid::regclass) FROM pg_constraint
         WHERE contype = 'f' AND 'public.outbox'::regclass IN (conrelid, confrelid)) AS differences;
     IF problems IS NOT NULL THEN
-        RAISE EXCEPTION 'public.outbox_next cannot take the place of public.outbox yet'
+        RAISE EXCEPTION 'public.outbox_next cannot replace public.outbox yet'
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   DETAIL = problems,
                   HINT = 'See step 2 of docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.';
@@ -70,9 +70,9 @@ BEGIN
         PERFORM pg_sleep(least(0.05 * attempt, 1));
     END LOOP;
     IF problem IS NOT NULL THEN
-        RAISE EXCEPTION 'public.outbox was in use at each of % attempts: %', attempts, problem
+        RAISE EXCEPTION 'could not lock public.outbox in % attempts: %', attempts, problem
             USING ERRCODE = 'lock_not_available',
-                  HINT = 'Nothing has changed. See which transactions stay open: SELECT pid, state, xact_start '
+                  HINT = 'Nothing has changed. Find the open transactions: SELECT pid, state, xact_start '
                       'FROM pg_stat_activity WHERE xact_start IS NOT NULL ORDER BY xact_start. Then apply this again.';
     END IF;
 

@@ -88,7 +88,8 @@ class MonitorActionsIT {
             assertThat(metric(monitor, "connector_restarts_recently{")).isEqualTo(1);
             assertThat(metric(monitor, "actions_total{action=\"restart\",outcome=\"done\"}"))
                     .isEqualTo(1);
-            assertThat(monitor.log()).contains("Done: restart the failed instances of connector main/outbox, attempt 1");
+            assertThat(monitor.log())
+                    .contains("Done: restart the failed instances of connector main/outbox, attempt 1");
         } finally {
             watched.reconfigure(good);
         }
@@ -170,7 +171,8 @@ class MonitorActionsIT {
 
             await().atMost(SOON).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
                 watched.outbox().writeElsewhere();
-                assertThat(monitor.log()).contains("since it reports RUNNING but is not reading, and slot loss or a full disk is near");
+                assertThat(monitor.log())
+                        .contains("since it reports RUNNING but is not reading, and slot loss or a full disk is near");
             });
 
             await().atMost(SOON).until(() -> hasConfirmed(written));

@@ -120,7 +120,9 @@ class RelayToolsIT {
                 .doesNotContain("15_event_rules.sql");
         for (String command : List.of("demo", "up")) {
             assertThat(refusal(command, "--jdbc-url", url))
-                    .contains("The polling relay publishes public.outbox in ", "run-the-polling-relay.md#switch-between-polling-and-cdc")
+                    .contains(
+                            "The polling relay publishes public.outbox in ",
+                            "run-the-polling-relay.md#switch-between-polling-and-cdc")
                     .doesNotContain("30_publication.sql");
         }
     }

@@ -229,7 +229,9 @@ class SlotMonitorIT {
         try {
             // By the monitor's own clock, which begins with the sample that sees the last answer first.
             isSeenAtOnce(
-                    () -> metric(watched.monitor(), "reply_age_seconds.*") > 10, "HUNG_CLIENT", "has not responded for");
+                    () -> metric(watched.monitor(), "reply_age_seconds.*") > 10,
+                    "HUNG_CLIENT",
+                    "has not responded for");
             awaitTold("firing OutboxHungClient");
             awaitState("INACTIVE", "cannot be queried");
             assertThat(watched.status("health/ready")).isEqualTo(503);

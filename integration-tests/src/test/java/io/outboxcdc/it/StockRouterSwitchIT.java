@@ -96,7 +96,8 @@ class StockRouterSwitchIT {
 
     @Test
     void theHowToNamesTheOptionsThatHaveToGo() throws IOException {
-        String page = Files.readString(TestHome.path().resolve("docs/how-to/switch-from-the-stock-router.md"));
+        String text = Files.readString(TestHome.path().resolve("docs/how-to/switch-from-the-stock-router.md"));
+        String page = text.substring(0, text.indexOf("## Differences from Debezium"));
 
         assertThat(page).contains("\"transforms.outbox.type\": \"io.outboxcdc.router.OutboxRouter\"");
         ConnectorVariant.shipped("outbox-connector.json").keySet().stream()

@@ -61,8 +61,9 @@ final class ClusterDetails {
                 .map(Words::sentence)
                 .ifPresent(sentences::add);
         if (over && sentences.isEmpty()) {
-            sentences.add(
-                    connector.map(found -> "The connector is now " + found.state() + ".").orElse("It is reachable again."));
+            sentences.add(connector
+                    .map(found -> "The connector is now " + found.state() + ".")
+                    .orElse("It is reachable again."));
         }
         if (!over && rule == AlertRule.KAFKA_UNREADABLE) {
             sentences.add(

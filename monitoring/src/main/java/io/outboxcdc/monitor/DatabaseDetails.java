@@ -101,7 +101,8 @@ final class DatabaseDetails {
     }
 
     private static String room(ServerFacts facts) {
-        return "The WAL disk has a capacity of " + Words.bytes(facts.wal().diskTotal().orElse(0)) + "; "
+        return "The WAL disk has a capacity of "
+                + Words.bytes(facts.wal().diskTotal().orElse(0)) + "; "
                 + Words.bytes(facts.wal().diskFree().orElse(0)) + " are free, and "
                 + Words.bytes(facts.heldBytes()) + " are retained WAL.";
     }

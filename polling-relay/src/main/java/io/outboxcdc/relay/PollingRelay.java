@@ -97,7 +97,7 @@ public final class PollingRelay implements AutoCloseable {
         if (!layout.role().endsWith("outbox_relay")) {
             LOG.warn(
                     "Logged in as {}: rows that violate the table's check constraint cannot be marked as"
- + " published, and block their shard. Use the pipeline's outbox_relay role.",
+                            + " published, and block their shard. Use the pipeline's outbox_relay role.",
                     layout.role());
         }
         PollingRelay relay = new PollingRelay(configuration, layout, new Counts());

@@ -51,8 +51,7 @@ final class WhereToLook {
             return "No connector is reading slot %s of %s. Check GET /connectors/<name>/status and the worker's log."
                     .formatted(names(slots), database);
         }
-        return "The slot %s of %s is active, with a lag of %s. Check that its"
- + " connector writes to Kafka at %s and to topics"
+        return "The slot %s of %s is active, with a lag of %s. Check that its connector writes to Kafka at %s and to topics"
                         .formatted(names(read), database, read.get(0).behind(), kafka)
                 + " named outbox.event.*, and that its publication includes public.outbox. Then see the worker's log.";
     }

@@ -95,7 +95,7 @@ class InboxMigrationIT extends EachPostgresVersion {
         assertThatThrownBy(() -> migrate("SET inbox.old_table = 'nowhere'", "SET inbox.consumers = 'billing'"))
                 .hasMessageContaining("setting inbox.old_table is \"nowhere\"");
         assertThatThrownBy(() -> migrate("SET inbox.old_table = 'inbox'", "SET inbox.consumers = 'billing'"))
-                .hasMessageContaining("Give the older table");
+                .hasMessageContaining("Use the schema-qualified name of the old table");
         database.run("CREATE TABLE old (id text)");
         assertThatThrownBy(() -> migrate(
                         "SET inbox.old_table = 'public.old'",

@@ -163,7 +163,7 @@ class OutboxPreflightIT extends EachPostgresVersion {
         database.loseSlot();
 
         assertThat(codes(database, TARGET)).containsExactly(Code.SLOT_LOST);
-        assertThat(catchThrowable(database::apply)).hasMessageContaining("it is lost: the server has dropped WAL");
+        assertThat(catchThrowable(database::apply)).hasMessageContaining("it is lost: the server has removed WAL");
     }
 
     @Test

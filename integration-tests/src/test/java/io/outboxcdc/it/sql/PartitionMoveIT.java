@@ -242,7 +242,7 @@ class PartitionMoveIT extends EachPostgresVersion {
 
             assertThatThrownBy(() -> database.run(
                             script("2_swap").replace("attempts constant int := 100", "attempts constant int := 5")))
-                    .hasMessageContaining("public.outbox was in use at each of 5 attempts")
+                    .hasMessageContaining("could not lock public.outbox in 5 attempts")
                     .hasMessageContaining("Nothing has changed");
 
             writers.awaitProgress();

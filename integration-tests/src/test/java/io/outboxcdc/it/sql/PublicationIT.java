@@ -136,7 +136,7 @@ class PublicationIT extends EachPostgresVersion {
         assertThat(noticesOfThePublicationScript("installer"))
                 .singleElement()
                 .asString()
-                .contains("outbox_guard_publication", "role installer may not make it", "Let a superuser");
+                .contains("outbox_guard_publication", "role installer cannot create it", "Ask a superuser");
         assertThat(database.query(PUBLICATIONS)).containsExactly("outbox");
         assertThat(database.one("SELECT to_regproc('outbox_guard_publication')"))
                 .isEqualTo("null");
@@ -213,7 +213,7 @@ class PublicationIT extends EachPostgresVersion {
         database.run("CREATE PUBLICATION outbox FOR ALL TABLES");
 
         assertThatThrownBy(database::apply)
-                .hasMessageContaining("publication outbox exists and is not the one of the outbox alone")
+                .hasMessageContaining("publication outbox exists and does not publish exactly the outbox")
                 .hasMessageContaining("it publishes ALL TABLES");
         assertThat(database.one(SETTINGS)).isEqualTo("t t t t t f");
     }

@@ -107,7 +107,7 @@ class SqlSettingsIT {
                     assertThat(e.script()).isPresent();
                 })
                 .hasMessageMatching("Script \\d\\d_\\w+\\.sql, line \\d+: setting " + setting
-                        + " is \"Non sense\"\\. To do: (It may be|A slot name has) .*");
+                        + " is \"Non sense\"\\. To do: (Use|A slot name has) .*");
     }
 
     @Test

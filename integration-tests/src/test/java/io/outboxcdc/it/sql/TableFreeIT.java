@@ -105,15 +105,15 @@ class TableFreeIT extends EachPostgresVersion {
         Map<String, String> refused = Map.of(
                 "SELECT outbox_emit('a/b', '7', 'x', '{}')", "event refused by \"outbox_aggregate_type_legal\"",
                 "SELECT outbox_emit('..', '7', 'x', '{}')", "event refused by \"outbox_aggregate_type_legal\"",
-                "SELECT outbox_emit(NULL, '7', 'x', '{}')", "no event is emitted: aggregate_type is NULL",
+                "SELECT outbox_emit(NULL, '7', 'x', '{}')", "cannot emit the event: aggregate_type is NULL",
                 "SELECT outbox_emit(repeat('x', 237), '7', 'x', '{}')",
                         "event refused by \"outbox_aggregate_type_length\"",
                 "SELECT outbox_emit('a', E' \\t\\u2003', 'x', '{}')",
                         "event refused by \"outbox_aggregate_id_not_blank\"",
-                "SELECT outbox_emit('a', NULL, 'x', '{}')", "no event is emitted: aggregate_id is NULL",
-                "SELECT outbox_emit('a', '7', 'x', NULL)", "no event is emitted: payload is NULL",
+                "SELECT outbox_emit('a', NULL, 'x', '{}')", "cannot emit the event: aggregate_id is NULL",
+                "SELECT outbox_emit('a', '7', 'x', NULL)", "cannot emit the event: payload is NULL",
                 "SELECT outbox_emit('a', '7', 'x', '{}', '[]')", "event refused by \"outbox_headers_object\"",
-                "SELECT outbox_emit('a', '7', 'x', '{}', '{}', NULL)", "no event is emitted: id is NULL");
+                "SELECT outbox_emit('a', '7', 'x', '{}', '{}', NULL)", "cannot emit the event: id is NULL");
 
         refused.forEach((sql, problem) ->
                 assertThatThrownBy(() -> database.runAs("shop", sql)).as(sql).hasMessageContaining(problem));
@@ -140,7 +140,7 @@ class TableFreeIT extends EachPostgresVersion {
         database.runAs("shop", "SELECT outbox_emit('a', '7', 'x', to_jsonb(repeat('x', 449000)))");
         assertThatThrownBy(() ->
                         database.runAs("shop", "SELECT outbox_emit('a', '7', 'x', to_jsonb(repeat('é', 225000)))"))
-                .hasMessageContaining("and may have 450000");
+                .hasMessageContaining("but the limit is 450000");
     }
 
     @Test
@@ -154,6 +154,6 @@ class TableFreeIT extends EachPostgresVersion {
         apply();
         String script = Files.readString(TestDatabase.SCRIPTS.resolve("60_table_free.sql"));
         assertThatThrownBy(() -> database.runAs("shop", "SET outbox.table_free = 'on'", script))
-                .hasMessageContaining("role shop may not take EXECUTE on");
+                .hasMessageContaining("role shop cannot revoke EXECUTE on");
     }
 }

@@ -147,7 +147,7 @@ public final class Actions {
             } else if (stored.isPresent() && stored.equals(plan.ahead())) {
                 LOG.warn(
                         "{} is not restarted: its stored offset {} is not from this"
- + " server's WAL, so it would skip all earlier events",
+                                + " server's WAL, so it would skip all earlier events",
                         connector,
                         stored.get());
             } else if (!mendable(facts)) {

@@ -36,9 +36,8 @@ public final class Failover {
             problems.add("no standby reads a physical slot of the primary (primary_slot_name of the standby)");
         }
         if (server.standbySlots().isEmpty()) {
-            problems.add(
-                    "synchronized_standby_slots is empty on the primary, so the connector"
- + " can deliver events that no standby has received");
+            problems.add("synchronized_standby_slots is empty on the primary, so the connector"
+                    + " can deliver events that no standby has received");
         }
         for (Standby standby : server.standbys()) {
             standby.ready()
@@ -49,7 +48,7 @@ public final class Failover {
                     .map(ready -> !ready.contains(expected.slot()))
                     .orElse(false)) {
                 problems.add("standby " + standby.address() + " has no synchronized slot (sync_replication_slots,"
- + " hot_standby_feedback, and dbname in primary_conninfo of the standby)");
+                        + " hot_standby_feedback, and dbname in primary_conninfo of the standby)");
             }
         }
         return List.copyOf(problems);

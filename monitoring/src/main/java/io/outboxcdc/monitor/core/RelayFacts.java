@@ -14,8 +14,8 @@ public record RelayFacts(long waiting, double oldestSeconds, int attempts, int i
     public String describe() {
         return (waiting == 0
                         ? "No events are pending"
-                        : Words.count(waiting, "event") + (waiting == 1 ? " is pending" : " are pending") + ", the oldest for "
-                                + Words.duration(oldestSeconds))
+                        : Words.count(waiting, "event") + (waiting == 1 ? " is pending" : " are pending")
+                                + ", the oldest for " + Words.duration(oldestSeconds))
                 + "; " + (instances == 0 ? "no relay is running" : Words.count(instances, "relay") + " running") + ".";
     }
 

@@ -309,8 +309,8 @@ public final class StateDecision {
                 .map(ConnectorFacts::state)
                 .filter(state -> state.equals("PAUSED") && sample.otherSlot().isEmpty());
         if (unconfirmed > 0 && paused.isPresent()) {
-            String why =
-                    "connector " + ConnectorWords.name(sample) + " is PAUSED: it delivers nothing, and its slot retains WAL";
+            String why = "connector " + ConnectorWords.name(sample)
+                    + " is PAUSED: it delivers nothing, and its slot retains WAL";
             return Optional.of(new StateFinding(SlotState.STALLED_DOWNSTREAM, why, "Resume the connector.", why));
         }
         if (unconfirmed == 0 || sample.standstill().compareTo(thresholds.stalledAfter()) < 0) {

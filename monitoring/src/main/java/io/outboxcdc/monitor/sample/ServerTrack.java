@@ -149,8 +149,8 @@ final class ServerTrack {
         if (wanted.orElse("").isEmpty() || found.orElse("").isEmpty() || wanted.equals(found)) {
             return Optional.empty();
         }
-        return Optional.of("this is a different server: its system identifier is " + found.get() + ", and " + wanted.get()
-                + " was expected");
+        return Optional.of("this is a different server: its system identifier is " + found.get() + ", and "
+                + wanted.get() + " was expected");
     }
 
     TimeSeries heads() {

@@ -23,10 +23,12 @@ class AlertTest {
 
         List<Alert> together = Alert.withoutRepeats(alerts);
 
-        assertThat(together).extracting(Alert::text).containsExactly(STATE, "The latest heartbeat is 11 min old.", STATE);
+        assertThat(together)
+                .extracting(Alert::text)
+                .containsExactly(STATE, "The latest heartbeat is 11 min old.", STATE);
         assertThat(together.get(1).line())
                 .isEqualTo("PAGE OutboxHeartbeatDead {slot=outbox}: No heartbeat has reached Kafka for"
- + " five minutes. The latest heartbeat is 11 min old.");
+                        + " five minutes. The latest heartbeat is 11 min old.");
     }
 
     @Test

@@ -72,8 +72,8 @@ class SamplerTest {
         try (Sources sources = new Sources(databases, clusters)) {
             assertThat(sources.readDatabases().values())
                     .singleElement()
-                    .satisfies(read ->
-                            assertThat(read.reason().orElseThrow()).contains("unknown host database.invalid"));
+                    .satisfies(
+                            read -> assertThat(read.reason().orElseThrow()).contains("unknown host database.invalid"));
             assertThat(sources.readClusters(Map.of()).values())
                     .singleElement()
                     .satisfies(read -> assertThat(read.connectors().reason())

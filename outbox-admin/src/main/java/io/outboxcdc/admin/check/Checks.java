@@ -68,7 +68,10 @@ public final class Checks {
         for (CatalogTable table : ofRelay) {
             String problem = "the polling relay publishes table " + table.id() + " and deletes its rows";
             out.on("table " + table.id())
-                    .error("TABLE_OF_RELAY", problem, "Follow docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc.");
+                    .error(
+                            "TABLE_OF_RELAY",
+                            problem,
+                            "Follow docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc.");
         }
         // The relay needs no slot or publication, and advice to create them would only retain WAL.
         if (ofRelay.isEmpty() || !ofRelay.equals(catalog.tables())) {

@@ -54,7 +54,7 @@ final class Failures {
         LOG.log(
                 Level.WARNING,
                 "Consumer {0}: attempt {1} for message {2} at {3} failed with {4};"
- + " {5}. The error is in inbox_message.last_error.",
+                        + " {5}. The error is in inbox_message.last_error.",
                 consumer,
                 Integer.toString(attempt),
                 message.id(),

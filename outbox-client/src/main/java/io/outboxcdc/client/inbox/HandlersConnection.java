@@ -72,8 +72,9 @@ final class HandlersConnection {
     }
 
     private static IllegalStateException refusal(String what) {
-        return new IllegalStateException("A handler " + what + ". Handlers must not control the transaction: the inbox commits the"
- + " effect together with the claim. Throw to roll back.");
+        return new IllegalStateException(
+                "A handler " + what + ". Handlers must not control the transaction: the inbox commits the"
+                        + " effect together with the claim. Throw to roll back.");
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {

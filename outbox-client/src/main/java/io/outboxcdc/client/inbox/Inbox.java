@@ -119,8 +119,7 @@ public final class Inbox {
     private static String asked(String claimed, Set<String> messageIds) throws SQLException {
         if (!messageIds.contains(claimed)) {
             throw new SQLException(
-                    "The database encoding changed a message id to: " + claimed,
-                    StorableIds.UNTRANSLATABLE_CHARACTER);
+                    "The database encoding changed a message id to: " + claimed, StorableIds.UNTRANSLATABLE_CHARACTER);
         }
         return claimed;
     }
@@ -156,8 +155,8 @@ public final class Inbox {
         if (connection.getAutoCommit()) {
             throw new IllegalStateException(
                     "The connection is in auto-commit mode, so the claim would be committed separately from the"
- + " effect, and a failure in between would lose the message. Claim and process the message in one"
- + " transaction: call connection.setAutoCommit(false), or use your framework's transaction.");
+                            + " effect, and a failure in between would lose the message. Claim and process the message in one"
+                            + " transaction: call connection.setAutoCommit(false), or use your framework's transaction.");
         }
     }
 }

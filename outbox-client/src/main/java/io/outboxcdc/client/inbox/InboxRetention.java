@@ -54,8 +54,8 @@ public final class InboxRetention {
     /** The same for an inbox table other than {@code public.inbox}. */
     public static InboxRetention of(DataSource dataSource, String consumer, Duration window, TableName table) {
         if (window.isNegative() || window.isZero()) {
-            throw new IllegalArgumentException(
-                    "The retention window is " + window + ". Use a positive duration, such as InboxRetention.DEFAULT_WINDOW.");
+            throw new IllegalArgumentException("The retention window is " + window
+                    + ". Use a positive duration, such as InboxRetention.DEFAULT_WINDOW.");
         }
         return new InboxRetention(dataSource, consumer, window, table);
     }

@@ -32,7 +32,7 @@ final class KafkaDeadLetters implements AutoCloseable {
                 .add("outbox.error.reason", utf8("HANDLER_FAILED"))
                 .add(
                         "outbox.error.message",
-                        utf8("The handler of consumer " + consumer + " failed after " + attempts + " attempts."))
+                        utf8("The handler of consumer " + consumer + " has thrown at " + attempts + " attempts."))
                 .add("outbox.source.place", utf8(message.place()));
         return producer.send(letter);
     }

@@ -121,8 +121,7 @@ final class SpillingSort<T> implements AutoCloseable {
     }
 
     private UncheckedIOException failure(IOException e) {
-        return new UncheckedIOException(
-                "Cannot use temporary sort files in " + folder + ": " + e.getMessage(), e);
+        return new UncheckedIOException("Cannot use temporary sort files in " + folder + ": " + e.getMessage(), e);
     }
 
     private final class Merge implements Iterator<T> {

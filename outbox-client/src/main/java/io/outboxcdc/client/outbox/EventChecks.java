@@ -61,7 +61,8 @@ final class EventChecks {
             content = ready.bytes();
         }
         return content == null
-                ? Optional.of("the payload is null; omit it for a tombstone, or use withPayloadText(\"null\") for JSON null")
+                ? Optional.of(
+                        "the payload is null; omit it for a tombstone, or use withPayloadText(\"null\") for JSON null")
                 : Optional.empty();
     }
 
@@ -78,13 +79,13 @@ final class EventChecks {
             return Optional.of("the aggregate type is null; it is required for the topic name");
         }
         if (type.length() > TYPE_LENGTH) {
-            return Optional.of("the aggregate type has " + type.length() + " characters, but the limit in a topic name is "
-                    + TYPE_LENGTH);
+            return Optional.of("the aggregate type has " + type.length()
+                    + " characters, but the limit in a topic name is " + TYPE_LENGTH);
         }
         if (!LEGAL_TYPE.matcher(type).matches() || type.equals(".") || type.equals("..")) {
             return Optional.of(
                     "the aggregate type '" + type + "' is not valid in a topic name; use letters a-z and A-Z, digits,"
- + " '.', '_' and '-', but not '.' or '..' alone");
+                            + " '.', '_' and '-', but not '.' or '..' alone");
         }
         return Optional.empty();
     }

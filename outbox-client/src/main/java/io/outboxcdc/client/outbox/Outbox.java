@@ -72,8 +72,8 @@ public final class Outbox {
         if (connection.getAutoCommit()) {
             throw new IllegalStateException(
                     "The connection is in auto-commit mode, so the event would be committed separately"
- + " from the business change. Write both in one transaction: call"
- + " connection.setAutoCommit(false), or use your framework's transaction.");
+                            + " from the business change. Write both in one transaction: call"
+                            + " connection.setAutoCommit(false), or use your framework's transaction.");
         }
         List<OutboxRow> checked = rows.of(events);
         List<UUID> ids = checked.stream().map(OutboxRow::id).toList();

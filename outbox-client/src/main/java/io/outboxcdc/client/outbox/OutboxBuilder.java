@@ -17,7 +17,7 @@ public final class OutboxBuilder {
         throw new IllegalStateException(
                 "Cannot serialize a payload of type " + object.getClass().getName()
                         + ": Jackson is not on the class path. Set a JSON writer with"
- + " Outbox.builder().json(...), or use withPayloadText.");
+                        + " Outbox.builder().json(...), or use withPayloadText.");
     };
 
     private String table = "public.outbox";

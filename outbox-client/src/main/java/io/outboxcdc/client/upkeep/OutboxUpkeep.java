@@ -60,9 +60,8 @@ public final class OutboxUpkeep {
     public static List<UpkeepStep> round(Connection connection, TableName table)
             throws SQLException, InterruptedException {
         if (!connection.getAutoCommit()) {
-            throw new IllegalArgumentException(
-                    "A partition cannot be detached concurrently inside a"
- + " transaction. Use a connection in auto-commit mode.");
+            throw new IllegalArgumentException("A partition cannot be detached concurrently inside a"
+                    + " transaction. Use a connection in auto-commit mode.");
         }
         return new OutboxUpkeep(connection, table).round();
     }

@@ -60,7 +60,8 @@ class OptionalDependenciesTest {
                     .isInstanceOf(InvocationTargetException.class)
                     .cause()
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("Jackson is not on the class path. Set a JSON writer with Outbox.builder().json(...)");
+                    .hasMessageContaining(
+                            "Jackson is not on the class path. Set a JSON writer with Outbox.builder().json(...)");
         }
     }
 

@@ -57,8 +57,9 @@ public record OutboxLayout(
             Optional<ColumnType> known = Optional.ofNullable(type).flatMap(ColumnType::named);
             known.ifPresent(found -> columns.add(new OutboxColumn(name, found)));
             if (type == null) {
-                problems.add(table + " has no column " + name + ", which is listed in the columns option; its columns are "
-                        + String.join(", ", types.keySet()));
+                problems.add(
+                        table + " has no column " + name + ", which is listed in the columns option; its columns are "
+                                + String.join(", ", types.keySet()));
             } else if (known.isEmpty()) {
                 problems.add("column " + name + " of " + table + " is of type " + type
                         + ", which the relay cannot read; remove it from the columns option");

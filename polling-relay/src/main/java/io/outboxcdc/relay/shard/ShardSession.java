@@ -222,7 +222,8 @@ final class ShardSession implements AutoCloseable {
         int marked = rows.mark(note);
         if (marked != note.seqs().size()) {
             throw new SQLException("Batch " + note.number() + " of shard " + shard + " has "
-                    + note.seqs().size() + " events, but " + marked + " were marked as published: another instance marked the batch, or rows were changed manually.");
+                    + note.seqs().size() + " events, but " + marked
+                    + " were marked as published: another instance marked the batch, or rows were changed manually.");
         }
         number = note.number();
     }
@@ -260,7 +261,10 @@ final class ShardSession implements AutoCloseable {
         });
         told.forEach((why, events) -> {
             if (events > MOST_TOLD) {
-                LOG.warn("{} more events were not published, and their aggregates are blocked: {}", events - MOST_TOLD, why);
+                LOG.warn(
+                        "{} more events were not published, and their aggregates are blocked: {}",
+                        events - MOST_TOLD,
+                        why);
             }
         });
     }
