@@ -315,7 +315,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Minutes of work, so not in the usual build; docs/reference/measurements.md#mutation-testing has what came of it. -->
+      <!-- Minutes of work, so not in the usual build; see docs/concepts/design-choices.md#mutation-testing. -->
       <id>mutation</id>
       <build>
         <plugins>

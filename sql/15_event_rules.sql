@@ -1,4 +1,4 @@
--- 15  What an event must be like. PostgreSQL 14 to 18. May be applied again at any time.
+-- 15  Event validation rules. PostgreSQL 14 to 18. Safe to reapply.
 --
 -- The rules refuse at write time what the router could only send to the dead-letter topic, so that the application that
 -- made the mistake sees it, in words that say what to do. 20_outbox.sql makes them the check of the outbox.
@@ -108,8 +108,8 @@ BEGIN
         ('outbox_text_encoding', NULL, 'the event contains text that cannot be converted to UTF-8',
             format('The database encoding is %s.', actual),
             'Write valid text and check client_encoding. For binary data, use a bytea payload.'),
-        ('outbox_sealed', 'created_at', 'created_at is older than the outbox keeps events', format('It is %s.', actual),
-            'Leave created_at out, so that it is the present; where it defaults to now(), begin another transaction.'))
+        ('outbox_sealed', 'created_at', 'created_at is outside the retention period', format('It is %s.', actual),
+            'Omit created_at to use the current time. If it defaults to now(), start a new transaction.'))
         AS r (name, at_column, problem, detail, hint)
     WHERE name = rule;
     RAISE EXCEPTION 'event refused by "%": %', rule, coalesce(said.problem, 'it breaks this rule')

@@ -179,7 +179,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
                 WHEN s.slot_type <> 'logical' OR s.database <> current_database()
                     THEN 'is no logical slot of this database'
                 WHEN s.wal_status = 'lost' THEN 'is lost'
-                WHEN r.owes_events THEN 'owes events that were not sent again'
+                WHEN r.owes_events THEN 'has a replay pending'
                 WHEN wanted > coalesce(s.confirmed_flush_lsn, '0/0') THEN
                     format('has confirmed %s, not yet %s', coalesce(s.confirmed_flush_lsn, '0/0'), wanted)
             END AS problem

@@ -17,12 +17,12 @@ rules:
     name: outbox_router_$5_total
     type: COUNTER
     labels: {connector: $1, task: $2, $3: $4}
-    help: Rows that became dead letters, by reason; changes of the outbox that are no events, by rule
+    help: Dead letters by reason, and dropped changes by rule
   - pattern: 'kafka.connect<type=plugins, connector="?(.+?)"?, task=(\d+), transformation=[^,]+><>(published|header-collision|invalid-trace|replaced-time)-total:'
     name: outbox_router_$3_total
     type: COUNTER
     labels: {connector: $1, task: $2}
-    help: Events by what the router did with them
+    help: Events by routing outcome
 
   # Connect. A state is a label of the one series that there is.
   - pattern: 'kafka.connect<type=connector-metrics, connector="?(.+?)"?><>status: (.+)'
@@ -37,16 +37,16 @@ rules:
     help: 1 for the state that the task is in
   - pattern: 'kafka.connect<type=connect-worker-metrics><>(connector|task)-count:'
     name: kafka_connect_worker_$1s
-    help: What runs on the worker
+    help: Connectors and tasks on the worker
   - pattern: 'kafka.connect<type=source-task-metrics, connector="?(.+?)"?, task=(\d+)><>source-record-(poll|write)-total:'
     name: kafka_connect_source_$3_records_total
     type: COUNTER
     labels: {connector: $1, task: $2}
-    help: Records that the connector gave and that Kafka has, heartbeats included
+    help: Records polled and written, heartbeats included
   - pattern: 'kafka.connect<type=source-task-metrics, connector="?(.+?)"?, task=(\d+)><>source-record-active-count:'
     name: kafka_connect_source_active_records
     labels: {connector: $1, task: $2}
-    help: Records that the connector gave and that Kafka does not have yet
+    help: Records polled but not yet written
   - pattern: 'kafka.connect<type=task-error-metrics, connector="?(.+?)"?, task=(\d+)><>total-records-skipped:'
     name: kafka_connect_task_skipped_records_total
     type: COUNTER
@@ -56,14 +56,14 @@ rules:
     name: kafka_connect_producer_record_$3_total
     type: COUNTER
     labels: {connector: $1, task: $2}
-    help: Records that the task's producer could not send, or sent again
+    help: Records that the task's producer failed to send or retried
 
   # Debezium, which calls a connector by its topic.prefix. What it does not know yet is below 0.
   - pattern: 'debezium.postgres<type=connector-metrics, context=streaming, server=([\w.-]+).*><>MilliSecondsBehindSource:'
     name: debezium_behind_source_seconds
     valueFactor: 0.001
     labels: {server: $1}
-    help: How late the newest event was when the connector got it
+    help: Age of the latest event when the connector read it
   - pattern: 'debezium.postgres<type=connector-metrics, context=streaming, server=([\w.-]+).*><>MilliSecondsSinceLastEvent:'
     name: debezium_since_last_event_seconds
     valueFactor: 0.001
@@ -76,4 +76,4 @@ rules:
   - pattern: 'debezium.postgres<type=connector-metrics, context=streaming, server=([\w.-]+).*><>Queue(Total|Remaining)Capacity:'
     name: debezium_queue_$2_capacity
     labels: {server: $1}
-    help: Places in the queue between the database's reader and Connect
+    help: Capacity of the queue between Debezium and Connect

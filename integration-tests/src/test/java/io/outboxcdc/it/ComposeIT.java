@@ -136,7 +136,7 @@ class ComposeIT {
     private static long timesLeftAlone() throws Exception {
         return stack.run("docker compose logs connector")
                 .lines()
-                .filter(line -> line.contains("stays as it is"))
+                .filter(line -> line.contains("is unchanged"))
                 .count();
     }
 

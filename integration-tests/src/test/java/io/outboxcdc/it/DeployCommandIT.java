@@ -128,7 +128,7 @@ class DeployCommandIT {
         connect().pause("kept");
         await().atMost(SOON)
                 .until(() -> connect().status("kept").orElseThrow().state().equals("PAUSED"));
-        assertThat(deployed("kept", kept, "--keep-existing")).contains("Connector kept stays as it is");
+        assertThat(deployed("kept", kept, "--keep-existing")).contains("Connector kept is unchanged");
         connect().delete("kept");
     }
 

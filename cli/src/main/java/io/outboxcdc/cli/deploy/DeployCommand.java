@@ -169,7 +169,7 @@ public final class DeployCommand implements Callable<Integer> {
             review.changes().forEach(change -> out.println("  " + change));
         }
         if (isKept(review)) {
-            out.println("Connector " + wanted.name() + " stays as it is."
+            out.println("Connector " + wanted.name() + " is unchanged."
                     + (review.changes().isEmpty()
                             ? ""
                             : " The file differs, as shown; without --keep-existing it is deployed."));
@@ -205,9 +205,9 @@ public final class DeployCommand implements Callable<Integer> {
             missing.add("slot, publication and stored offset (--jdbc-url)");
         }
         if (wanted.kafka().isEmpty()) {
-            missing.add("topics that are there (--bootstrap-servers)");
+            missing.add("existing topics (--bootstrap-servers)");
         }
-        return missing.isEmpty() ? "" : "not looked at: " + String.join(", ", missing);
+        return missing.isEmpty() ? "" : "not checked: " + String.join(", ", missing);
     }
 
     private void tell(Wanted wanted, List<Finding> problems, String limits) {

@@ -42,7 +42,7 @@ public final class Report implements FindingSink {
         line(out, "records read", result.records());
         for (Kind kind : Kind.values()) {
             if (kind == Kind.OUT_OF_ORDER && result.order() instanceof OrderSource.None) {
-                out.printf(Locale.ROOT, "%-24s %12s%n", words(kind), "not judged");
+                out.printf(Locale.ROOT, "%-24s %12s%n", words(kind), "not checked");
             } else {
                 line(out, words(kind), result.tally().count(kind));
             }
@@ -54,7 +54,7 @@ public final class Report implements FindingSink {
         }
         line(out, "dead letters redriven", result.tally().sentAgain());
         out.printf(
-                Locale.ROOT, "%-24s %12s%n", "order judged by", result.order().text());
+                Locale.ROOT, "%-24s %12s%n", "order checked by", result.order().text());
         result.notes().forEach(note -> out.println("note: " + TerminalText.line(note)));
         out.println(
                 switch (result.verdict(atLeastOnce)) {

@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** What an operator may do to a slot, on every server. What would break: events are given up that nobody knew of. */
 class OperatorSlotIT extends EachPostgresVersion {
 
-    private static final String OWES = "slot outbox owes events that were not sent again";
+    private static final String OWES = "slot outbox has a replay pending";
     private static final Deed DROP = new Deed.Drop();
     private static final Deed RECREATE = new Deed.Recreate(Optional.empty());
 

@@ -144,7 +144,7 @@ class PlainRetentionIT extends EachPostgresVersion {
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> upkeep.round()
                         .toString()
-                        .contains("no rows deleted: slot outbox owes events that were not sent again"));
+                        .contains("no rows deleted: slot outbox has a replay pending"));
         upkeep.call();
 
         assertThat(rows()).isEqualTo(2);
@@ -160,7 +160,7 @@ class PlainRetentionIT extends EachPostgresVersion {
 
         assertThat(upkeep.round())
                 .singleElement()
-                .hasToString("kept outbox: no rows deleted: slot outbox owes events that were not sent again");
+                .hasToString("kept outbox: no rows deleted: slot outbox has a replay pending");
         upkeep.call();
 
         assertThat(rows()).isEqualTo(1);
@@ -195,7 +195,7 @@ class PlainRetentionIT extends EachPostgresVersion {
 
         assertThat(upkeep.round())
                 .singleElement()
-                .hasToString("kept outbox: no rows deleted: slot outbox owes events that were not sent again");
+                .hasToString("kept outbox: no rows deleted: slot outbox has a replay pending");
     }
 
     @Test

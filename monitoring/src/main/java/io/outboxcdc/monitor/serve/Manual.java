@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.serve;
 
+import org.commonmark.node.Image;
 import org.commonmark.Extension;
 import org.commonmark.ext.gfm.tables.TablesExtension;
 import org.commonmark.ext.heading.anchor.HeadingAnchorExtension;
@@ -91,13 +92,22 @@ public final class Manual {
                 if (target.isAbsolute() || file(target.getPath()).isPresent()) {
                     return;
                 }
-                for (Node text = link.getFirstChild(); text != null; text = link.getFirstChild()) {
-                    link.insertBefore(text);
-                }
-                link.unlink();
+                replaceByText(link);
+            }
+
+            @Override
+            public void visit(Image image) {
+                replaceByText(image);
             }
         });
         return document;
+    }
+
+    private static void replaceByText(Node node) {
+        for (Node text = node.getFirstChild(); text != null; text = node.getFirstChild()) {
+            node.insertBefore(text);
+        }
+        node.unlink();
     }
 
     private static String html(String path, String markdown) {

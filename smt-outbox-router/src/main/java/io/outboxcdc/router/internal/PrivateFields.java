@@ -7,7 +7,7 @@ public final class PrivateFields {
 
     private PrivateFields() {}
 
-    /** @throws IllegalStateException if a field on the path is null */
+    /** Follows a path of fields; throws {@link IllegalStateException} if one is null. */
     public static Object read(Object root, String... path) throws ReflectiveOperationException {
         Object value = root;
         for (String name : path) {

@@ -38,7 +38,7 @@ public final class PipelineBenchmark {
         report = new PipelineReport(plan);
     }
 
-    /** @throws StackException if a component fails, or a contender does not deliver its events */
+    /** Starts a stack for the run. Throws {@link StackException} if a component fails, or a contender does not deliver its events */
     public static PipelineReport run(Plan plan, StackOptions options, Consumer<String> progress)
             throws InterruptedException {
         progress.accept("starting PostgreSQL, Kafka and Kafka Connect");
