@@ -1,4 +1,4 @@
--- 15  Event validation rules. PostgreSQL 14 to 18. Safe to reapply.
+-- 15  Event validation rules. PostgreSQL 14 to 18. May be applied again at any time.
 --
 -- The rules refuse at write time what the router could only send to the dead-letter topic, so that the application that
 -- made the mistake sees it, in words that say what to do. 20_outbox.sql makes them the check of the outbox.

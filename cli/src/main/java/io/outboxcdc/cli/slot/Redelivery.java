@@ -100,8 +100,7 @@ public final class Redelivery {
             lockOutboxes();
             // Every event so far is committed and will be replayed, so the slot starts after them. This commit flushes
             // their WAL.
-            Sql.execute(
-                    other, "SELECT pg_logical_emit_message(true, ?, 'replaying events')", SlotDatabase.LOG_PREFIX);
+            Sql.execute(other, "SELECT pg_logical_emit_message(true, ?, 'replaying events')", SlotDatabase.LOG_PREFIX);
             // Fails if a connector has attached to the slot in the meantime.
             Sql.execute(other, "SELECT pg_replication_slot_advance(?, pg_current_wal_flush_lsn())", slot);
             ReplayQueue queue = select(since);

@@ -142,9 +142,7 @@ class PlainRetentionIT extends EachPostgresVersion {
 
         // Up to PostgreSQL 14 the server tells its counts half a second late.
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> upkeep.round()
-                        .toString()
-                        .contains("no rows deleted: slot outbox has a replay pending"));
+                .until(() -> upkeep.round().toString().contains("no rows deleted: slot outbox has a replay pending"));
         upkeep.call();
 
         assertThat(rows()).isEqualTo(2);

@@ -41,6 +41,13 @@ class ManualTest {
     }
 
     @Test
+    void aPictureThatIsNotServedIsReplacedByItsText() throws IOException {
+        assertThat(Manual.at("/docs/reference/performance.md").orElseThrow())
+                .contains("Bar chart")
+                .doesNotContain("<img");
+    }
+
+    @Test
     void aDirectoryHasTheFormerAnchorsOfItsReadme() throws IOException {
         assertThat(Manual.at("/sql/").orElseThrow()).contains("id=\"the-order-and-why\"");
     }

@@ -6,7 +6,7 @@ public enum Publisher {
     STOCK_TUNED("stock-tuned"),
     STOCK_DEFAULT("stock-default"),
     RELAY("relay"),
-    /** Reads the slot and discards the rows, which no connector can beat. */
+    /** Reads the slot and discards the rows, which shows the limit that PostgreSQL sets. */
     RAW_SLOT("raw-slot");
 
     private final String label;
