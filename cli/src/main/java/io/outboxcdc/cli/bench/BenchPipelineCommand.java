@@ -27,7 +27,7 @@ import java.util.concurrent.Callable;
         name = "pipeline",
         description = {
             "Benchmarks this pipeline against stock Debezium on a temporary local stack: throughput, latency, CPU, memory and insert cost.",
-            "Takes about 20 minutes on two cores, 4 GB of memory and 5 GB of disk. Run it on an idle machine."
+            "Takes about 25 minutes on two cores, 4 GB of memory and 5 GB of disk. Run it on an idle machine."
         })
 final class BenchPipelineCommand implements Callable<Integer> {
 
