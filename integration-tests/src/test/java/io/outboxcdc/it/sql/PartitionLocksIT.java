@@ -113,7 +113,7 @@ class PartitionLocksIT extends EachPostgresVersion {
 
             statement.execute("SAVEPOINT before");
             assertThatThrownBy(() -> statement.execute(Upkeep.insertFrom(30)))
-                    .hasMessageContaining("event refused by \"outbox_sealed\": created_at is older");
+                    .hasMessageContaining("event refused by \"outbox_sealed\": created_at is outside");
             statement.execute("ROLLBACK TO before");
             writer.commit();
 
