@@ -125,7 +125,7 @@ BEGIN
             CONTINUE;
         END IF;
 
-        -- What cannot be altered, or what somebody else may rely on.
+        -- What cannot be altered, or what other subscribers may rely on.
         SELECT string_agg(what, '; ') INTO strangers FROM (
             SELECT 'it publishes ALL TABLES' AS what WHERE existing.puballtables
             UNION ALL
