@@ -1,7 +1,10 @@
 package io.outboxcdc.router;
 
+import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnector;
-import io.outboxcdc.router.internal.tuning.SharedSourceSchema;
+import io.outboxcdc.router.internal.delivery.GuardOption;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Task;
 
 import java.util.HashMap;
@@ -28,19 +31,33 @@ public final class OutboxConnector extends PostgresConnector {
     }
 
     @Override
+    public ConfigDef config() {
+        return GuardOption.addTo(new ConfigDef(super.config()));
+    }
+
+    /** Debezium validates only its own options. */
+    @Override
+    protected Map<String, ConfigValue> validateAllFields(Configuration config) {
+        Map<String, ConfigValue> values = new HashMap<>(super.validateAllFields(config));
+        values.putAll(GuardOption.addTo(new ConfigDef()).validateAll(config.asMap()));
+        return values;
+    }
+
+    @Override
     public Class<? extends Task> taskClass() {
         return OutboxConnectorTask.class;
     }
 
-    /** Debezium picks its parts for PostgreSQL by this setting, and takes no subclass for its own class. */
+    /**
+     * Debezium selects its PostgreSQL services by {@code connector.class}, and accepts no subclass there. Nothing else is added: in a
+     * rolling upgrade, a worker with an older plugin may run the task.
+     */
     @Override
     public List<Map<String, String>> taskConfigs(int maxTasks) {
         return super.taskConfigs(maxTasks).stream()
                 .map(settings -> {
                     Map<String, String> forDebezium = new HashMap<>(settings);
                     forDebezium.put("connector.class", PostgresConnector.class.getName());
-                    DroppedTypeConverter.addTo(forDebezium);
-                    SharedSourceSchema.addTo(forDebezium);
                     return forDebezium;
                 })
                 .toList();

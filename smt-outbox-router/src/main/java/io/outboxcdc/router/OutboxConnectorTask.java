@@ -2,6 +2,7 @@ package io.outboxcdc.router;
 
 import io.debezium.config.CommonConnectorConfig;
 import io.debezium.config.Configuration;
+import io.debezium.connector.common.CdcSourceTaskContext;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.connector.postgresql.PostgresConnectorTask;
 import io.debezium.connector.postgresql.PostgresOffsetContext;
@@ -22,11 +23,11 @@ import io.outboxcdc.router.internal.tuning.BacklogPacer;
 import io.outboxcdc.router.internal.tuning.IdentityRecord;
 import io.outboxcdc.router.internal.tuning.StreamTuning;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.apache.kafka.connect.source.SourceTaskContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -42,6 +43,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private volatile Optional<DeliveryGuard> guard = Optional.empty();
     private volatile Optional<ResumePoint> resumePoint = Optional.empty();
     private volatile Optional<BacklogPacer> pacer = Optional.empty();
+    private volatile Map<String, Object> offsetLabels = Map.of();
     private volatile LsnTally tally = new LsnTally();
 
     /** Made by Connect. */
@@ -51,13 +53,19 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     }
 
     @Override
-    public void initialize(SourceTaskContext context) {
-        super.initialize(context);
-        guard = DeliveryGuard.install(this, context);
+    public CdcSourceTaskContext<PostgresConnectorConfig> preStart(Configuration stored) {
+        return super.preStart(TaskExtensions.addTo(stored));
     }
 
     @Override
-    public ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> start(Configuration config) {
+    public ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> start(Configuration stored) {
+        Configuration config = TaskExtensions.addTo(stored);
+        // The producer, and so the guard, outlives Debezium's own restarts.
+        if (offsetLabels.isEmpty()) {
+            guard = DeliveryGuard.install(this, context, config.asMap());
+            offsetLabels = DeliveryGuard.offsetLabel(guard.isPresent());
+        }
+        errors.connecting();
         ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> started = super.start(config);
         pacer = StreamTuning.apply(started, config.getInteger(CommonConnectorConfig.MAX_BATCH_SIZE));
         return started;

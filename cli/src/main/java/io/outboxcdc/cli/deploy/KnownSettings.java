@@ -2,6 +2,7 @@ package io.outboxcdc.cli.deploy;
 
 import io.debezium.connector.postgresql.PostgresConnector;
 import io.outboxcdc.admin.model.ConnectorSettings;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.router.OutboxConnector;
 import io.outboxcdc.router.OutboxRouter;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -64,7 +65,9 @@ final class KnownSettings {
             return settings.keySet();
         }
         Set<String> known = new HashSet<>(OF_CONNECT);
-        known.addAll(new PostgresConnector().config().names());
+        PostgresConnector connector =
+                Pipeline.of(settings).usesOutboxConnector() ? new OutboxConnector() : new PostgresConnector();
+        known.addAll(connector.config().names());
         settings.keySet().stream()
                 .filter(name -> OPEN.stream().anyMatch(name::startsWith))
                 .forEach(known::add);

@@ -12,6 +12,7 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.lang.reflect.InaccessibleObjectException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,8 +51,10 @@ public final class DeliveryGuard {
         });
     }
 
-    /** Empty, with a warning, in a runtime whose producer is out of reach. The task then delivers as Debezium's does. */
-    public static Optional<DeliveryGuard> install(SourceTask task, SourceTaskContext context) {
+    /** In a runtime whose producer is inaccessible, throws if {@link GuardOption} requires the guard, and otherwise returns empty. */
+    public static Optional<DeliveryGuard> install(
+            SourceTask task, SourceTaskContext context, Map<String, String> settings) {
+        boolean required = GuardOption.isRequired(settings);
         DeliveryGuard guard = null;
         try {
             WorkerTaskAccess worker = WorkerTaskAccess.of(task, context);
@@ -61,11 +64,19 @@ public final class DeliveryGuard {
             worker.replaceProducer(guard.producer.proxy(guard::close));
             return Optional.of(guard);
         } catch (ReflectiveOperationException
+                | InaccessibleObjectException
+                | SecurityException
                 | ClassCastException
                 | IllegalArgumentException
                 | IllegalStateException e) {
             if (guard != null) {
                 guard.close();
+            }
+            if (required) {
+                throw new DeliveryException(
+                        "DELIVERY_GUARD_UNAVAILABLE: Cannot access the task's producer in this runtime (" + e
+                                + "). Use Apache Kafka Connect 3.7 to 4.3. To run without stall detection instead, set the Kafka feature"
+                                + " transaction.version=1 and the connector option " + GuardOption.NAME + "=false.");
             }
             LOG.warn(
                     "Cannot access the task's producer in this runtime ({}). Stalled topics and topic limits are not detected,"
@@ -73,6 +84,11 @@ public final class DeliveryGuard {
                     e.toString());
             return Optional.empty();
         }
+    }
+
+    /** The entry that tells tools, in every offset, whether the task that wrote it had the guard. */
+    public static Map<String, Object> offsetLabel(boolean installed) {
+        return Map.of("delivery_guard", installed);
     }
 
     /** Throws if a write has stalled, and lets the router on this thread see the cluster's topics. */

@@ -20,8 +20,15 @@ public final class StreamErrors {
     private static final Duration PATIENCE = Duration.ofSeconds(45);
     private static final int MIN_ATTEMPTS = 3;
 
-    /** SQLSTATEs that pass: connection, read-only server, login, rollback, resources, object in use, shutdown and I/O. */
-    private static final Pattern OUTAGE = Pattern.compile("(08|25|28|40|53|55|57|58)...");
+    /** SQLSTATEs that pass: connection, read-only server, login, rollback, resources, object in use, lock and shutdown. */
+    private static final Pattern OUTAGE = Pattern.compile("(08|25|28|40|53|57)...|55006|55P03");
+
+    /** A standby that awaits promotion and a database closed for maintenance share SQLSTATE 55000 with an unusable slot. */
+    private static final Pattern NOT_READY = Pattern.compile(
+            "recovery is in progress|during recovery|being synchronized from the primary|not currently accepting connections");
+
+    /** Debezium reports this only after {@code slot.max.retries} attempts of its own. */
+    private static final String RETRIES_EXHAUSTED = "Failed to start replication stream";
 
     /** SQLSTATEs of an invalid byte sequence, an untranslatable character, and a value over PostgreSQL's 1 GB limit. */
     private static final Set<String> UNREADABLE = Set.of("22021", "22P05", "54000");
@@ -34,9 +41,17 @@ public final class StreamErrors {
     private int attempts;
     private long firstNanos;
     private long lastNanos;
+    private long connectNanos;
 
     public StreamErrors(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
+    }
+
+    /** To be called before each connection attempt. */
+    public void connecting() {
+        connectNanos = nanoTime.getAsLong();
+        // A long backoff is no sign of recovery.
+        lastNanos = connectNanos;
     }
 
     /** To be called when the stream has yielded a new change. */
@@ -47,6 +62,7 @@ public final class StreamErrors {
     /** Returns the exception to throw: the given one, or one that fails the task with the cause. */
     public RuntimeException classify(RuntimeException error) {
         SQLException sql = null;
+        boolean neverStarted = false;
         Throwable cause = error;
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
             if (cause instanceof OutOfMemoryError) {
@@ -55,23 +71,28 @@ public final class StreamErrors {
                         + " MiB) must be 16 times the size of the largest row."
                         + RECOVERY);
             }
+            neverStarted |= String.valueOf(cause.getMessage()).startsWith(RETRIES_EXHAUSTED);
             if (cause instanceof SQLException found && found.getSQLState() != null) {
                 sql = found;
             }
         }
-        if (sql == null
-                || !(error instanceof RetriableException)
-                || OUTAGE.matcher(sql.getSQLState()).matches()) {
+        if (sql == null || !(error instanceof RetriableException) || isOutage(sql)) {
             state = "";
             return error;
         }
         if (UNREADABLE.contains(sql.getSQLState())) {
             return new DeliveryException("PostgreSQL cannot send a row: " + describe(sql) + "." + RECOVERY);
         }
-        return persists(sql.getSQLState())
-                ? new DeliveryException("Streaming failed " + attempts + " times without progress: " + describe(sql)
+        boolean retriedLongEnough = neverStarted && nanoTime.getAsLong() - connectNanos >= PATIENCE.toNanos();
+        return persists(sql.getSQLState()) || retriedLongEnough
+                ? new DeliveryException("Streaming failed repeatedly without progress: " + describe(sql)
                         + ". Fix the cause and restart the task.")
                 : error;
+    }
+
+    private static boolean isOutage(SQLException error) {
+        return OUTAGE.matcher(error.getSQLState()).matches()
+                || NOT_READY.matcher(String.valueOf(error.getMessage())).find();
     }
 
     private boolean persists(String newState) {
