@@ -6,6 +6,7 @@ import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
+import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -13,11 +14,16 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -30,22 +36,179 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A task that cannot write to a topic recovers or fails with the cause. */
-@Tag("full")
+/** A task that cannot read its slot or write to a topic recovers or fails with the cause. */
 class StalledTaskIT {
 
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String NAME = OutboxPipeline.CONNECTOR;
 
+    @Test
+    @Tag("ci")
+    void aDeletedTopicDoesNotStallTheDefaultPipeline() throws Exception {
+        try (SharedPipeline shared = SharedPipeline.startWithoutConnector()) {
+            deleteATopicUnderTheTask(shared.pipeline());
+        }
+    }
+
     @ParameterizedTest
+    @Tag("full")
     @CsvSource({"enabled, true", "enabled, false", "disabled, false"})
     void aDeletedTopicDoesNotStallSilently(String exactlyOnce, String autoCreate) throws Exception {
         StackOptions options = TestHome.options()
                 .withBrokerSettings(Map.of("auto.create.topics.enable", autoCreate), Map.of())
                 .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce));
+        try (OutboxPipeline pipeline =
+                OutboxPipeline.startWithoutConnector(options, GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+            deleteATopicUnderTheTask(pipeline);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void smallRowsReachATopicWhoseLimitIsBelowTheBatchSize() throws Exception {
+        try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector();
+                Admin admin = admin(pipeline.stack());
+                Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
+            admin.createTopics(List.of(new NewTopic("outbox.event.small", 1, (short) 1)
+                            .configs(Map.of("max.message.bytes", "8192"))))
+                    .all()
+                    .get();
+            OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
+            Map<UUID, OutboxRow> rows = new LinkedHashMap<>();
+            while (rows.size() < 2_000) {
+                rows.put(UUID.randomUUID(), OutboxRow.of("small").payload("\"" + UUID.randomUUID() + "\""));
+            }
+            outbox.insertAll(rows);
+
+            pipeline.deployConnector();
+
+            await().atMost(SOON)
+                    .untilAsserted(
+                            () -> assertThat(topics.idsOf("outbox.event.small")).isEqualTo(List.copyOf(rows.keySet())));
+            assertThat(pipeline.stack().connectProcess().log()).content().doesNotContain("splitting and retrying");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aRejectionThatTheRouterCannotForeseeNamesTopicAndEvent() throws Exception {
+        try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector()) {
+            UUID id = new OutboxTable(pipeline.stack().postgres())
+                    .insert(OutboxRow.of("large").payload('"' + "x".repeat(100_000) + '"'));
+            Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
+            settings.put("producer.override.max.request.size", "65536");
+
+            pipeline.stack().connect().put(NAME, ConnectorVariant.json(settings));
+
+            Optional<TaskFailure> failure =
+                    await().atMost(SOON).until(() -> failure(pipeline.stack().connect()), Optional::isPresent);
+            assertThat(failure.orElseThrow().cause()).contains("outbox.event.large", id.toString());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void theOffsetsTopicOfAnOlderInstallationGetsSmallSegments() throws Exception {
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "outbox-connect-offsets");
+        try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector();
+                Admin admin = admin(pipeline.stack())) {
+            admin.incrementalAlterConfigs(Map.of(
+                            topic,
+                            List.of(
+                                    new AlterConfigOp(
+                                            new ConfigEntry("segment.bytes", ""), AlterConfigOp.OpType.DELETE),
+                                    new AlterConfigOp(
+                                            new ConfigEntry("min.cleanable.dirty.ratio", "0.2"),
+                                            AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+
+            pipeline.deployConnector();
+
+            await().atMost(SOON).untilAsserted(() -> {
+                Config config = requireNonNull(
+                        admin.describeConfigs(List.of(topic)).all().get().get(topic));
+                assertThat(config.get("segment.bytes").value()).isEqualTo("4194304");
+                assertThat(config.get("min.cleanable.dirty.ratio").value()).isEqualTo("0.2");
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(strings = {"enabled", "disabled"})
+    void aReplicaOutOfSyncDoesNotHideAStall(String exactlyOnce) throws Exception {
+        StackOptions options = TestHome.options()
+                .withSize(new StackSize(3, 1))
+                .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce));
         try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
                         options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
                 Admin admin = admin(pipeline.stack());
+                Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
+            ConnectRest connect = pipeline.stack().connect();
+            connect.put(NAME, ConnectorVariant.json(ConnectorVariant.shipped("outbox-connector-at-least-once.json")));
+            OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
+            topics.await("outbox.event.order", outbox.insert(OutboxRow.of("order")), SOON);
+            pipeline.stack().brokers().get(2).stop();
+            awaitConfirmed(outbox);
+
+            // At a byte per second, the next heartbeat mutes the producer for minutes.
+            ClientQuotaEntity producer =
+                    new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "connector-producer-outbox-0"));
+            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                            producer, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1.0)))))
+                    .all()
+                    .get();
+
+            assertThat(awaitFailure(connect).cause()).contains("DeliveryException", "quotas");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aMissingWalSegmentFailsTheTask() throws Exception {
+        try (OutboxPipeline pipeline =
+                OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+            ConnectRest connect = pipeline.stack().connect();
+            OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
+            awaitConfirmed(outbox);
+            connect.stop(NAME);
+            outbox.execute("SELECT pg_switch_wal()");
+            outbox.insert(OutboxRow.of("order"));
+            String segment = outbox.text("SELECT pg_walfile_name(pg_switch_wal())");
+            outbox.execute("CHECKPOINT");
+            Files.delete(Path.of(outbox.text("SHOW data_directory"), "pg_wal", segment));
+
+            connect.resume(NAME);
+
+            assertThat(awaitFailure(connect).cause()).contains(segment);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aSlotInvalidatedUnderTheTaskFailsIt() throws Exception {
+        try (OutboxPipeline pipeline =
+                OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+            OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
+            awaitConfirmed(outbox);
+
+            outbox.execute("ALTER SYSTEM SET max_slot_wal_keep_size = 0");
+            outbox.execute("SELECT pg_reload_conf()");
+            await().atMost(SOON).until(() -> {
+                outbox.execute("SELECT pg_switch_wal(); CHECKPOINT");
+                return outbox.text("SELECT wal_status FROM pg_replication_slots")
+                        .equals("lost");
+            });
+
+            TaskFailure failure = awaitFailure(pipeline.stack().connect());
+            assertThat(failure.cause()).containsAnyOf("SLOT_LOST", "55000");
+            assertThat(failure.retriable()).isFalse();
+        }
+    }
+
+    private static void deleteATopicUnderTheTask(OutboxPipeline pipeline) throws Exception {
+        try (Admin admin = admin(pipeline.stack());
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
             ConnectRest connect = pipeline.stack().connect();
             connect.put(NAME, ConnectorVariant.json(ConnectorVariant.shipped("outbox-connector-at-least-once.json")));
@@ -73,72 +236,11 @@ class StalledTaskIT {
         }
     }
 
-    @Test
-    void smallRowsReachATopicWhoseLimitIsBelowTheBatchSize() throws Exception {
-        try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector();
-                Admin admin = admin(pipeline.stack());
-                Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
-            admin.createTopics(List.of(new NewTopic("outbox.event.small", 1, (short) 1)
-                            .configs(Map.of("max.message.bytes", "8192"))))
-                    .all()
-                    .get();
-            OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
-            Map<UUID, OutboxRow> rows = new LinkedHashMap<>();
-            while (rows.size() < 2_000) {
-                rows.put(UUID.randomUUID(), OutboxRow.of("small").payload("\"" + UUID.randomUUID() + "\""));
-            }
-            outbox.insertAll(rows);
-
-            pipeline.deployConnector();
-
-            await().atMost(SOON)
-                    .untilAsserted(
-                            () -> assertThat(topics.idsOf("outbox.event.small")).isEqualTo(List.copyOf(rows.keySet())));
-            assertThat(pipeline.stack().connectProcess().log()).content().doesNotContain("splitting and retrying");
-        }
-    }
-
-    @Test
-    void aRejectionThatTheRouterCannotForeseeNamesTopicAndEvent() throws Exception {
-        try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector()) {
-            UUID id = new OutboxTable(pipeline.stack().postgres())
-                    .insert(OutboxRow.of("large").payload('"' + "x".repeat(100_000) + '"'));
-            Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
-            settings.put("producer.override.max.request.size", "65536");
-
-            pipeline.stack().connect().put(NAME, ConnectorVariant.json(settings));
-
-            Optional<TaskFailure> failure =
-                    await().atMost(SOON).until(() -> failure(pipeline.stack().connect()), Optional::isPresent);
-            assertThat(failure.orElseThrow().cause()).contains("outbox.event.large", id.toString());
-        }
-    }
-
-    @Test
-    void theOffsetsTopicOfAnOlderInstallationGetsSmallSegments() throws Exception {
-        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "outbox-connect-offsets");
-        try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector();
-                Admin admin = admin(pipeline.stack())) {
-            admin.incrementalAlterConfigs(Map.of(
-                            topic,
-                            List.of(
-                                    new AlterConfigOp(
-                                            new ConfigEntry("segment.bytes", ""), AlterConfigOp.OpType.DELETE),
-                                    new AlterConfigOp(
-                                            new ConfigEntry("min.cleanable.dirty.ratio", "0.2"),
-                                            AlterConfigOp.OpType.SET))))
-                    .all()
-                    .get();
-
-            pipeline.deployConnector();
-
-            await().atMost(SOON).untilAsserted(() -> {
-                Config config = requireNonNull(
-                        admin.describeConfigs(List.of(topic)).all().get().get(topic));
-                assertThat(config.get("segment.bytes").value()).isEqualTo("4194304");
-                assertThat(config.get("min.cleanable.dirty.ratio").value()).isEqualTo("0.2");
-            });
-        }
+    static TaskFailure awaitFailure(ConnectRest connect) {
+        return await().atMost(SOON)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> failure(connect), Optional::isPresent)
+                .orElseThrow();
     }
 
     private static void awaitConfirmed(OutboxTable outbox) throws SQLException {

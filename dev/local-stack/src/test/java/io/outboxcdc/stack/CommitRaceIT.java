@@ -14,13 +14,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** With transaction version 2 and a slow producer thread, an unguarded commit overtakes its offset within a few transactions. */
-@Tag("full")
 class CommitRaceIT {
 
-    private static final int TRANSACTIONS = 40;
+    @Test
+    @Tag("ci")
+    void theConnectorNeitherHangsNorDuplicates(@TempDir Path folder) throws Exception {
+        race(12, folder);
+    }
 
     @Test
-    void theConnectorNeitherHangsNorDuplicates(@TempDir Path folder) throws Exception {
+    @Tag("full")
+    void norDoesItInALongerRun(@TempDir Path folder) throws Exception {
+        race(40, folder);
+    }
+
+    private static void race(int transactions, Path folder) throws Exception {
         try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
                 StackOptions.of(Home.FOLDER), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
             LocalStack stack = pipeline.stack();
@@ -30,14 +38,14 @@ class CommitRaceIT {
             pipeline.deployConnector();
             SlowSender.startIn(stack.connectProcess().pid(), folder);
 
-            for (int number = 0; number < TRANSACTIONS; number++) {
+            for (int number = 0; number < transactions; number++) {
                 deliver(probe, number);
             }
             stack.connect().restart(OutboxPipeline.CONNECTOR);
-            deliver(probe, TRANSACTIONS);
+            deliver(probe, transactions);
 
-            assertThat(probe.consume("outbox.event.known", TRANSACTIONS + 1))
-                    .isEqualTo(IntStream.rangeClosed(0, TRANSACTIONS)
+            assertThat(probe.consume("outbox.event.known", transactions + 1))
+                    .isEqualTo(IntStream.rangeClosed(0, transactions)
                             .mapToObj(Integer::toString)
                             .toList());
         }

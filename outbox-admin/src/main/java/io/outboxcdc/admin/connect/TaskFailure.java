@@ -30,6 +30,7 @@ public record TaskFailure(String cause, boolean retriable) {
                     "ConfigException(?!: No resolvable bootstrap urls)",
                     "SaslAuthenticationException|AuthorizationException",
                     "no longer available on the server",
+                    "WAL segment .* has already been removed",
                     "password authentication failed|SQLSTATE\\(?:? ?28|no pg_hba.conf entry|role .* does not exist"
                             + "|is not permitted to log in",
                     "publication .* does not exist",
@@ -49,7 +50,7 @@ public record TaskFailure(String cause, boolean retriable) {
                     "Apply sql/30_publication.sql, or correct publication.name."),
             Map.entry("slot .* is active", "Another connector reads this slot. Give this connector its own slot.name."),
             Map.entry(
-                    "no longer available on the server|can no longer",
+                    "no longer available on the server|can no longer|WAL segment .* has already been removed",
                     "The slot no longer has the WAL that the connector needs. See outboxctl slot --help."),
             Map.entry(
                     "UnknownHost|[Cc]onnection .*refused",
@@ -59,6 +60,10 @@ public record TaskFailure(String cause, boolean retriable) {
 
     /** Reads the {@code trace} of a status; empty if it is blank. */
     public static Optional<TaskFailure> of(String trace) {
+        Optional<String> coded = TraceRedaction.coded(trace);
+        if (coded.isPresent()) {
+            return Optional.of(new TaskFailure(coded.get(), false));
+        }
         return causes(trace).stream()
                 .reduce((outer, inner) -> inner)
                 .map(cause -> new TaskFailure(

@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.connect;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +39,12 @@ final class TraceRedaction {
     private static final Pattern ROUTER_ERROR = Pattern.compile(
             "org\\.apache\\.kafka\\.connect\\.errors\\.DataException: ([A-Z_]+: row|Table \\S+ cannot be read as an outbox:) .*");
 
+    /** The task's own refusals: a code, the cause and the repair, and never row data. */
+    private static final Pattern CODED = Pattern.compile(
+            "^(?:Caused by: )?(?:org\\.apache\\.kafka\\.connect\\.errors\\.ConnectException|io\\.outboxcdc\\.[\\w.$]+):"
+                    + " (\\[?[A-Z]+_[A-Z_]+\\b.*)",
+            Pattern.MULTILINE);
+
     /** As in {@code jdbc:postgresql://db/shop?password=...}. */
     private static final Pattern SECRET_IN_URL = Pattern.compile(
             "([\\w.]*(?:password|secret|token|credential)[\\w.]*)\\s*=\\s*[^\\s&;,]+", Pattern.CASE_INSENSITIVE);
@@ -56,8 +63,14 @@ final class TraceRedaction {
                         trace.lines()
                                 .filter(line -> line.startsWith(CAUSE))
                                 .map(line -> line.substring(CAUSE.length())))
-                .map(line -> shown(line.strip()) + (line.startsWith(ROUTER_OPTIONS) ? wrongOptions(trace) : ""))
+                .map(line -> coded(line).orElseGet(() -> shown(line.strip()))
+                        + (line.startsWith(ROUTER_OPTIONS) ? wrongOptions(trace) : ""))
                 .toList();
+    }
+
+    /** The whole message of the outermost exception that starts with a code. */
+    static Optional<String> coded(String trace) {
+        return CODED.matcher(trace).results().findFirst().map(found -> withoutSecrets(found.group(1)));
     }
 
     /** The router lists them below its message. Further lines of other exceptions may quote a row, and are dropped. */

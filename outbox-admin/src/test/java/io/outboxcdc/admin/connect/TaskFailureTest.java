@@ -4,6 +4,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.List;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 class TaskFailureTest {
@@ -138,6 +140,18 @@ class TaskFailureTest {
                 .startsWith("IOException: x")
                 .endsWith("x is too long")
                 .hasSizeLessThan(700);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"org.apache.kafka.connect.errors.ConnectException", "io.outboxcdc.router.Refusal"})
+    void aCodedFailureIsShownWholeAndNotRetried(String type) {
+        String message = "SLOT_LOST: " + "The cause. ".repeat(80) + "Run outboxctl slot recover --jdbc-url x?password=";
+        String own = type + ": " + message + "secret" + FRAME + "Caused by: java.io.IOException: closed";
+
+        for (String trace : List.of(own, "a.Wrapper: failed" + FRAME + "Caused by: " + own)) {
+            assertThat(TaskFailure.of(trace)).contains(new TaskFailure(message + "***", false));
+            assertThat(TaskFailure.causes(trace)).contains(message + "***");
+        }
     }
 
     private static String cause(String trace) {

@@ -4,10 +4,13 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +20,7 @@ class StreamErrorsTest {
     private final StreamErrors errors = new StreamErrors(() -> nanos);
 
     @ParameterizedTest
-    @ValueSource(strings = {"08006", "57P01", "57P03", "53100", "55006", "25006"})
+    @ValueSource(strings = {"08006", "57P01", "57P03", "53100", "55006", "55P03", "25006"})
     void anOutageIsRetriedWithoutLimit(String state) {
         assertThat(repeat(state, 1_000)).isInstanceOf(RetriableException.class);
     }
@@ -31,19 +34,51 @@ class StreamErrorsTest {
                 .hasMessageNotContaining("secret");
     }
 
-    @Test
-    void anyOtherErrorFailsWithinAMinuteWithoutProgress() {
-        assertThat(repeat("42704", 6)).isInstanceOf(RetriableException.class);
+    @ParameterizedTest
+    @ValueSource(strings = {"42704", "55000", "58P01", "58030"})
+    void anyOtherErrorFailsWithinAMinuteWithoutProgress(String state) {
+        assertThat(repeat(state, 6)).isInstanceOf(RetriableException.class);
         errors.progressed();
-        assertThat(repeat("42704", 6)).isInstanceOf(RetriableException.class);
+        assertThat(repeat(state, 6)).isInstanceOf(RetriableException.class);
 
-        assertThat(repeat("42704", 6)).isInstanceOf(DeliveryException.class);
+        assertThat(repeat(state, 6)).isInstanceOf(DeliveryException.class);
     }
 
     @Test
     void outOfMemoryPointsToTheRecovery() {
         assertThat(errors.classify(new ConnectException(new OutOfMemoryError())))
                 .hasMessageContainingAll("OutOfMemoryError", "#an-unreadable-row");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "55000, can no longer get changes from replication slot, true",
+        "55000, recovery is in progress, false",
+        "55000, This replication slot is being synchronized from the primary server, false",
+        "55006, replication slot is active for PID 7, false"
+    })
+    void debeziumsOwnRetriesCount(String state, String message, boolean fails) {
+        errors.connecting();
+        nanos += Duration.ofMinutes(2).toNanos();
+
+        RuntimeException outcome = errors.classify(new RetriableException(
+                new ConnectException("Failed to start replication stream at 0/1", new SQLException(message, state))));
+
+        assertThat(outcome).isInstanceOf(fails ? DeliveryException.class : RetriableException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60, 0, true", "0, 3600, false"})
+    void onlyTimeSpentStreamingSeparatesErrors(int backoffSeconds, int streamingSeconds, boolean fails) {
+        List<RuntimeException> outcomes = new ArrayList<>();
+        while (outcomes.size() < 3) {
+            nanos += Duration.ofSeconds(backoffSeconds).toNanos();
+            errors.connecting();
+            nanos += Duration.ofSeconds(streamingSeconds).toNanos();
+            outcomes.add(repeat("58P01", 1));
+        }
+
+        assertThat(outcomes).last().isInstanceOf(fails ? DeliveryException.class : RetriableException.class);
     }
 
     private RuntimeException repeat(String state, int times) {

@@ -1,0 +1,125 @@
+package io.outboxcdc.it;
+
+import io.outboxcdc.it.faults.WorkerInstallation;
+import io.outboxcdc.it.faults.WorkerInstallation.Software;
+import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.stack.GivenDatabaseConsent;
+import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.OutboxPipeline;
+import io.outboxcdc.stack.StackOptions;
+import io.outboxcdc.stack.StartupProgress;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** A worker whose private fields differ from Apache Kafka's, as those of a fork or a later release may. */
+@Tag("full")
+class DeliveryGuardIT {
+
+    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final String CODE = "DELIVERY_GUARD_UNAVAILABLE";
+    private static final String OPTION = "delivery.guard.required";
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theTaskFailsIfItRequiresTheGuardAndIsReportedOtherwise(boolean exactlyOnce) throws Exception {
+        Map<String, String> strict =
+                ConnectorVariant.shipped(exactlyOnce ? "outbox-connector.json" : "outbox-connector-at-least-once.json");
+        Map<String, String> lenient = new HashMap<>(strict);
+        if (exactlyOnce) {
+            lenient.put(OPTION, "false");
+        } else {
+            strict.put(OPTION, "true");
+        }
+        SharedPipeline.stopIdle();
+        WorkerInstallation installation = WorkerInstallation.in(folder.resolve("home"));
+        installation.install(Software.CONNECT, connectWithARenamedField().toString());
+        StackOptions options = StackOptions.of(installation.home())
+                .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce ? "enabled" : "disabled"));
+        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
+                        options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+                Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
+            ConnectRest connect = pipeline.stack().connect();
+            UUID event = new OutboxTable(pipeline.stack().postgres()).insert(OutboxRow.of("order"));
+
+            connect.put("outbox", ConnectorVariant.json(strict));
+            assertThat(StalledTaskIT.awaitFailure(connect).cause())
+                    .startsWith(CODE)
+                    .contains(OPTION);
+            assertThat(topics.names()).doesNotContain("outbox.event.order");
+
+            connect.put("outbox", ConnectorVariant.json(lenient));
+            topics.await("outbox.event.order", event, SOON);
+            awaitGuardState(connect, false);
+            assertThat(doctor(pipeline.stack())).contains(CODE).doesNotContain("[" + OPTION + "]");
+        }
+    }
+
+    @Test
+    void anInstalledGuardIsRecordedInTheOffset() {
+        try (SharedPipeline pipeline = SharedPipeline.start()) {
+            awaitGuardState(pipeline.stack().connect(), true);
+        }
+    }
+
+    private static void awaitGuardState(ConnectRest connect, boolean installed) {
+        await().atMost(SOON)
+                .untilAsserted(() ->
+                        assertThat(connect.offsets("outbox").orElse("")).contains("\"delivery_guard\":" + installed));
+    }
+
+    private static String doctor(LocalStack stack) throws Exception {
+        Outboxctl doctor = Outboxctl.start(
+                "doctor",
+                "--connect-url",
+                stack.connectUrl().toString(),
+                "--jdbc-url",
+                stack.postgres().jdbcUrl());
+        doctor.awaitExit(SOON);
+        return doctor.everything();
+    }
+
+    private Path connectWithARenamedField() throws IOException {
+        Path jars = Files.createDirectory(folder.resolve("connect"));
+        try (Stream<Path> originals = Files.list(TestHome.path().resolve("dev/local-stack/target/runtime/connect"))) {
+            for (Path jar : originals.toList()) {
+                Path copy = jars.resolve(jar.getFileName());
+                if (jar.getFileName().toString().contains("connect-runtime")) {
+                    renameField(Files.copy(jar, copy));
+                } else {
+                    Files.createSymbolicLink(copy, jar);
+                }
+            }
+        }
+        return jars;
+    }
+
+    /** A name of the same length keeps the class file valid. */
+    private static void renameField(Path jar) throws IOException {
+        try (FileSystem content = FileSystems.newFileSystem(jar)) {
+            Path type = content.getPath("org/apache/kafka/connect/runtime/WorkerSourceTaskContext.class");
+            String bytes = Files.readString(type, StandardCharsets.ISO_8859_1);
+            Files.writeString(type, bytes.replace("configState", "clusterView"), StandardCharsets.ISO_8859_1);
+        }
+    }
+}
