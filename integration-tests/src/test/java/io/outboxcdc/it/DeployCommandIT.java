@@ -143,7 +143,9 @@ class DeployCommandIT {
         outbox.writeElsewhere();
         outbox.execute("SELECT pg_replication_slot_advance('moved', pg_current_wal_lsn())");
 
-        assertThat(refusal("moved", moved)).contains("[OFFSET_GAP] ", "DELETE /connectors/moved/offsets");
+        assertThat(refusal("moved", moved))
+                .contains("[OFFSET_GAP] ", "outboxctl slot recover")
+                .doesNotContain("DELETE");
 
         connect().setOffsets("moved", "{\"offsets\": " + with(offsets, position -> position + (1L << 40)) + "}");
         assertThat(refusal("moved", moved)).contains("[OFFSET_AHEAD] ");

@@ -2,6 +2,7 @@ package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.monitor.core.Divergence;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -31,5 +32,9 @@ public final class OutboxArguments {
 
     public List<String> slots(OutboxTables outbox) {
         return slots.isEmpty() ? List.of(Shard.of(outbox.slot()).base()) : slots;
+    }
+
+    public List<Divergence> divergences() {
+        return pipeline.divergences();
     }
 }

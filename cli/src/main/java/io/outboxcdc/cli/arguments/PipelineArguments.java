@@ -3,8 +3,11 @@ package io.outboxcdc.cli.arguments;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.monitor.core.ConnectorFacts;
+import io.outboxcdc.monitor.core.Divergence;
 import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -15,9 +18,11 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The connector configuration from which a command takes tables, columns, slot and topics. */
 public final class PipelineArguments {
@@ -74,6 +79,24 @@ public final class PipelineArguments {
             line.getErr().println("warning: assuming the shipped connector configuration. " + e.getMessage());
             return Optional.empty();
         }
+    }
+
+    /** What the offsets of the connector and its shards report; empty if Connect is not given or does not answer. */
+    public List<Divergence> divergences() {
+        if (file != null || !connect.isGiven()) {
+            return List.of();
+        }
+        String base = Objects.requireNonNullElse(connector, DEFAULT_CONNECTOR);
+        Map<String, ConnectorFacts> all = connectors(base);
+        return all.keySet().stream()
+                .filter(name -> name.equals(base) || Shard.of(name).base().equals(base))
+                .flatMap(name -> Stream.ofNullable((name.equals(base) ? all : connectors(name)).get(name)))
+                .flatMap(found -> found.divergence().stream())
+                .toList();
+    }
+
+    private Map<String, ConnectorFacts> connectors(String withOffset) {
+        return connect.reader(withOffset).read().value().orElse(Map.of());
     }
 
     private Map<String, String> settings(Path path) {

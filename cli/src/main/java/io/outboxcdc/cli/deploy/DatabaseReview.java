@@ -3,6 +3,7 @@ package io.outboxcdc.cli.deploy;
 import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
@@ -52,8 +53,12 @@ final class DatabaseReview {
             Optional<Slot> found = slots.read(Optional.empty()).slot();
             Optional<Reader> reader = connector.get();
             Situation situation = new Situation(slots.read(reader).server(), found, reader);
-            List<Finding> offset = OffsetReview.problems(slot, situation);
-            return offset.isEmpty() ? passed(connection, situation) : offset;
+            Pipeline pipeline = Pipeline.of(settings);
+            int timeline = timeline(connection);
+            List<Finding> offset = OffsetReview.problems(pipeline, situation, timeline);
+            return offset.isEmpty() && !OffsetReview.isLeftToTask(pipeline, situation, timeline)
+                    ? passed(connection, situation)
+                    : offset;
         } catch (SQLException e) {
             return List.of(unreadable(e));
         }
@@ -69,6 +74,19 @@ final class DatabaseReview {
             }
         }
         return new SlotDatabase(connection, slot);
+    }
+
+    /** 0 on a standby, and where a managed service refuses the function. */
+    private static int timeline(Connection connection) {
+        try {
+            return new Queries(connection)
+                    .list(
+                            "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)",
+                            row -> Integer.parseInt(row.getString(1), 16))
+                    .get(0);
+        } catch (SQLException e) {
+            return 0;
+        }
     }
 
     private Finding unreadable(SQLException e) {
@@ -91,7 +109,6 @@ final class DatabaseReview {
         long late = LateCommits.count(connection, slot, Reader.publication(settings), position.get(), time.get());
         return late == 0
                 ? List.of()
-                : List.of(
-                        OffsetReview.passed(situation.reader().orElseThrow().name(), position.get(), time.get(), late));
+                : List.of(OffsetReview.passed(Pipeline.of(settings), situation, position.get(), time.get(), late));
     }
 }

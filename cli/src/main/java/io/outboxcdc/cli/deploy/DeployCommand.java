@@ -3,6 +3,7 @@ package io.outboxcdc.cli.deploy;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectorFile;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
@@ -69,6 +70,9 @@ public final class DeployCommand implements Callable<Integer> {
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
 
+    @Mixin
+    private FailoverReview failover = new FailoverReview();
+
     @Option(names = "--dry-run", description = "Check and show the changes only.")
     private boolean dryRun;
 
@@ -105,6 +109,7 @@ public final class DeployCommand implements Callable<Integer> {
             throw UsageError.of(
                     command, "several files have the same connector name. Give each a \"name\", and omit --connector.");
         }
+        failover.validate(all.get(0).database());
         if (dryRun && !connect.isGiven()) {
             all.forEach(wanted -> tell(
                     wanted,
@@ -162,7 +167,8 @@ public final class DeployCommand implements Callable<Integer> {
                                     + (found.failedTasks().isEmpty() ? "" : ", and its task has FAILED"))
                             .orElse("is new"));
         }
-        List<Finding> problems = problems(review);
+        List<Finding> problems = new ArrayList<>(problems(review));
+        problems.addAll(wanted.judge(failover.findings(wanted.database(), Pipeline.of(wanted.settings()), problems)));
         // Every setting of a new connector is a change, and the list would bury a refusal or the other connectors.
         if (review.existing().isPresent()
                 || (moreFiles.isEmpty() && problems.stream().noneMatch(Finding::blocksDeployment))) {

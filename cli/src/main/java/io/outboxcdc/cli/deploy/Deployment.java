@@ -121,6 +121,7 @@ public final class Deployment {
             }
         }
 
+        existing.flatMap(ConnectorFacts::divergence).ifPresent(found -> problems.add(found.finding(name)));
         List<String> changes =
                 SettingsDiff.lines(existing.map(ConnectorFacts::config).orElse(Map.of()), wanted.settings());
         return new Review(true, existing, wanted.judge(problems), changes);

@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.deploy;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.Situation.Reader;
 import io.outboxcdc.cli.slot.Situation.Slot;
@@ -24,9 +25,11 @@ final class OffsetReview {
     /**
      * The problems of a situation in which the slot was read before the offset, and the server's end after it.
      *
-     * @param slot the slot that the connector is to read
+     * @param pipeline the configuration to deploy
+     * @param timeline the server's; 0 if unknown
      */
-    static List<Finding> problems(String slot, Situation situation) {
+    static List<Finding> problems(Pipeline pipeline, Situation situation, int timeline) {
+        String slot = pipeline.slot().orElse("");
         Optional<StoredOffset> stored = situation.reader().flatMap(Reader::offset);
         Optional<Lsn> offset = stored.flatMap(StoredOffset::farthest);
         if (offset.isEmpty()) {
@@ -34,15 +37,16 @@ final class OffsetReview {
         }
         String connector = situation.reader().orElseThrow().name();
         String keeps = "Kafka Connect has stored offset " + offset.get() + " for connector " + connector;
-        String forget = forget(connector);
+        boolean compared = !isLeftToTask(pipeline, situation, timeline);
         Lsn end = situation.server().end();
-        if (offset.get().isAfter(end)) {
+        if (compared && offset.get().isAfter(end)) {
             return List.of(Finding.error(
                     "OFFSET_AHEAD",
                     "connector " + connector,
                     keeps + ", and the server's WAL ends at " + end
-                            + ": the connector would run and deliver nothing until the WAL reaches that offset",
-                    "Find out whether this is the right server, restored or failed over. If it is, " + forget + "."));
+                            + ": resuming there would skip everything written until the WAL reaches that offset",
+                    "Find out whether this is the right server, restored or failed over. If it is, "
+                            + rewind(pipeline, situation, "OFFSET_AHEAD")));
         }
         if (situation.slot().isEmpty()) {
             // Of another slot the offset says nothing, and that this one is missing is a problem of its own.
@@ -55,16 +59,17 @@ final class OffsetReview {
                     keeps + ", and slot " + slot + " does not exist: events committed since then will not stream",
                     "Run outboxctl slot recover: " + RECOVER + "."));
         }
-        if (isUnread(situation)
+        if (compared
+                && isUnread(situation)
                 && offset.get().isAfter(situation.server().registered().orElseThrow())) {
             return List.of(Finding.error(
                     "OFFSET_OF_ANOTHER_SLOT",
                     "connector " + connector,
                     keeps + ", but no client has read slot " + slot + " since it was registered at "
                             + situation.server().registered().get()
-                            + ": the offset comes from another slot or server, and what was committed in between would never be"
+                            + ": the offset comes from a first heartbeat or from another slot or server, and what was committed in between would never be"
                             + " delivered",
-                    "Unless the connector has just had its first start here, " + forget + "."));
+                    "To start at the slot, " + forget(connector) + "."));
         }
         return Gap.between(situation.slot().flatMap(Slot::confirmed), stored)
                 .map(gap -> Finding.error(
@@ -72,8 +77,7 @@ final class OffsetReview {
                         "connector " + connector,
                         keeps + ", and slot " + slot + " has confirmed " + gap.slot() + ": " + Words.bytes(gap.bytes())
                                 + " of WAL in between would never be delivered",
-                        "Stop the connector, " + forget + ", and replay the gap with outboxctl slot recover (" + RECOVER
-                                + ")."))
+                        "Keep the offset, and replay the gap with outboxctl slot recover: " + RECOVER + "."))
                 .stream()
                 .toList();
     }
@@ -83,7 +87,8 @@ final class OffsetReview {
      *
      * @param late how many transactions before the offset were committed after its time
      */
-    static Finding passed(String connector, Lsn offset, Instant time, long late) {
+    static Finding passed(Pipeline pipeline, Situation situation, Lsn offset, Instant time, long late) {
+        String connector = situation.reader().orElseThrow().name();
         return Finding.error(
                 "OFFSET_PASSED",
                 "connector " + connector,
@@ -91,8 +96,25 @@ final class OffsetReview {
                         + " for connector " + connector + ", and transactions before that position were committed"
                         + " later, " + late
                         + " at least: the server was restored, or the offset was moved forward, and their events would never be delivered",
-                "In that case " + forget(connector)
-                        + ". The connector then resumes at the slot's position. Run outboxctl verify afterwards.");
+                "In that case " + rewind(pipeline, situation, "OFFSET_PASSED") + " Run outboxctl verify afterwards.");
+    }
+
+    /** After a promotion the task goes back to the fork, or fails. */
+    static boolean isLeftToTask(Pipeline pipeline, Situation situation, int timeline) {
+        return situation
+                .reader()
+                .flatMap(Reader::offset)
+                .filter(offset -> offset.isCheckedBy(pipeline))
+                .filter(offset -> offset.precedes(timeline))
+                .isPresent();
+    }
+
+    private static String rewind(Pipeline pipeline, Situation situation, String code) {
+        Reader reader = situation.reader().orElseThrow();
+        if (reader.offset().orElseThrow().isCheckedBy(pipeline)) {
+            return "deploy with --accept " + code + ": the task resumes at the slot, or fails and names the repair.";
+        }
+        return forget(reader.name()) + ". If the slot was recreated, run outboxctl slot recover instead.";
     }
 
     private static String forget(String connector) {

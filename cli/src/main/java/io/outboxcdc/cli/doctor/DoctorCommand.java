@@ -7,6 +7,7 @@ import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.cli.deploy.FailoverReview;
 import io.outboxcdc.cli.deploy.Wanted;
 import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** Reports what is wrong with a pipeline. */
 @Command(
@@ -65,6 +67,9 @@ public final class DoctorCommand implements Callable<Integer> {
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
 
+    @Mixin
+    private FailoverReview failover = new FailoverReview();
+
     @Option(
             names = "--probe",
             arity = "0..1",
@@ -92,11 +97,14 @@ public final class DoctorCommand implements Callable<Integer> {
                 database.isGiven() || probe != null ? Optional.of(database.address()) : Optional.empty(),
                 kafka.areGiven() || probe != null ? Optional.of(kafka.client()) : Optional.empty(),
                 accepted);
+        failover.validate(target.database());
         List<Diagnosis> diagnoses = file == null
                 ? Diagnosis.ofShards(connect, target, probe == null, output::say)
                 : List.of(Diagnosis.ofFile(target));
         List<Finding> findings = new ArrayList<>(target.judge(diagnoses.stream()
-                .flatMap(each -> each.findings().stream())
+                .flatMap(each -> Stream.concat(
+                        each.findings().stream(),
+                        failover.findings(target.database(), each.pipeline(), each.findings()).stream()))
                 .distinct()
                 .toList()));
         for (Diagnosis diagnosis : diagnoses) {

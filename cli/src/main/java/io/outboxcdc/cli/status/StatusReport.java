@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.status;
 
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.monitor.core.Observation;
 import io.outboxcdc.monitor.core.Reading;
@@ -80,6 +81,11 @@ final class StatusReport {
         String cause = relay.isEmpty() && slot.finding().state() != SlotState.OK
                 ? Words.sentence(slot.finding().cause()) + " " + slot.finding().next()
                 : "";
+        List<Finding> warnings = slots.stream()
+                .flatMap(each -> each.observation().divergence().stream())
+                .toList();
+        warnings.forEach(warning -> lines.add("  Warning    " + warning));
+        output.put("warnings", warnings);
         output.put("stages", stages);
         output.put("figures", figures);
         output.put("cause", cause);

@@ -96,6 +96,7 @@ final class Comparison implements AutoCloseable {
             return;
         }
         Sighting sighting = new Sighting(ids.key(id.get()), position, deadLetter, later);
+        sink.read(sighting.id(), record.timestamp());
         if (!deadLetter && record.headers().lastHeader(HeaderText.REPLAY) != null) {
             replays++;
             ledger.replayed(sighting);

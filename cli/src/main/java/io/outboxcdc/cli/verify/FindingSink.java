@@ -4,6 +4,7 @@ import io.outboxcdc.client.ledger.Finding;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.util.Optional;
+import java.util.UUID;
 
 /** Takes findings, and forgets them when the judging begins anew with more records. */
 public interface FindingSink {
@@ -26,8 +27,14 @@ public interface FindingSink {
      */
     void take(Finding finding, String id, Optional<Place> place);
 
+    /** Takes each record that has an id, before any finding. The {@code key} is that of {@link Finding#id}. */
+    default void read(UUID key, long timestamp) {}
+
     /** Takes each record of the event that {@link VerifyOptions#eventId} names. */
     default void found(ConsumerRecord<?, ?> record, boolean deadLetter) {}
+
+    /** Takes each unknown event whose row was lost in a failover or restore, after all findings. */
+    default void abandoned(String id, Place place) {}
 
     /** The record that was just read is a discarded dead letter. */
     default void discarded() {}

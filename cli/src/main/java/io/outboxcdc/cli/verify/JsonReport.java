@@ -13,8 +13,10 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -27,6 +29,7 @@ public final class JsonReport implements FindingSink, AutoCloseable {
     private static final JsonFactory JSON = new JsonFactory();
 
     private final FileChannel waiting;
+    private final Map<String, Place> abandoned = new LinkedHashMap<>();
     private JsonGenerator findings;
 
     /** Findings wait in this folder. */
@@ -65,14 +68,17 @@ public final class JsonReport implements FindingSink, AutoCloseable {
                 findings.writeNumberField("times", finding.times());
             }
             if (place.isPresent()) {
-                findings.writeStringField("topic", place.get().topic());
-                findings.writeNumberField("partition", place.get().partition());
-                findings.writeNumberField("offset", place.get().offset());
+                writePlace(findings, place.get());
             }
             findings.writeEndObject();
         } catch (IOException e) {
             throw failure(e);
         }
+    }
+
+    @Override
+    public void abandoned(String id, Place place) {
+        abandoned.put(id, place);
     }
 
     /** Writes the object; leaves the writer open. */
@@ -89,6 +95,7 @@ public final class JsonReport implements FindingSink, AutoCloseable {
                 json.writeString(note);
             }
             json.writeEndArray();
+            writeAbandoned(json);
             json.writeFieldName("findings");
             json.writeRawValue("");
             json.flush();
@@ -110,6 +117,23 @@ public final class JsonReport implements FindingSink, AutoCloseable {
         } catch (IOException e) {
             throw failure(e);
         }
+    }
+
+    private void writeAbandoned(JsonGenerator json) throws IOException {
+        json.writeArrayFieldStart("abandoned");
+        for (Map.Entry<String, Place> event : abandoned.entrySet()) {
+            json.writeStartObject();
+            json.writeStringField("id", event.getKey());
+            writePlace(json, event.getValue());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private static void writePlace(JsonGenerator json, Place place) throws IOException {
+        json.writeStringField("topic", place.topic());
+        json.writeNumberField("partition", place.partition());
+        json.writeNumberField("offset", place.offset());
     }
 
     private static void writeScope(JsonGenerator json, VerifyOptions options, VerifyResult result) throws IOException {

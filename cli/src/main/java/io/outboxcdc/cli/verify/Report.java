@@ -19,6 +19,7 @@ public final class Report implements FindingSink {
     private static final int SHOWN = 10;
 
     private final Map<Kind, List<String>> examples = new EnumMap<>(Kind.class);
+    private final List<String> abandoned = new ArrayList<>();
 
     @Override
     public void restart() {
@@ -30,10 +31,18 @@ public final class Report implements FindingSink {
         List<String> lines = examples.computeIfAbsent(finding.kind(), kind -> new ArrayList<>());
         if (lines.size() < SHOWN) {
             lines.add(TerminalText.line(id)
-                    + place.map(at -> "  %s-%d offset %d".formatted(at.topic(), at.partition(), at.offset()))
-                            .orElse("")
+                    + place.map(Report::where).orElse("")
                     + (finding.times() > 1 ? "  %d times".formatted(finding.times()) : ""));
         }
+    }
+
+    @Override
+    public void abandoned(String id, Place place) {
+        abandoned.add(TerminalText.line(id) + where(place));
+    }
+
+    private static String where(Place at) {
+        return "  %s-%d offset %d".formatted(at.topic(), at.partition(), at.offset());
     }
 
     /** Prints all of it. */
@@ -51,6 +60,10 @@ public final class Report implements FindingSink {
             if (lines.size() == SHOWN) {
                 out.println("    (the first " + SHOWN + "; --json lists all)");
             }
+        }
+        if (!abandoned.isEmpty()) {
+            line(out, "of these, abandoned", abandoned.size());
+            abandoned.forEach(event -> out.println("    " + event));
         }
         line(out, "dead letters redriven", result.tally().sentAgain());
         out.printf(

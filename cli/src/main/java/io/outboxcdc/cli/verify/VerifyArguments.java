@@ -6,6 +6,7 @@ import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.cli.topics.EventTopics;
+import io.outboxcdc.monitor.core.Divergence;
 import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -132,6 +133,10 @@ final class VerifyArguments {
                 readUncommitted,
                 wait,
                 folder);
+    }
+
+    List<Divergence> divergences() {
+        return pipeline.divergences();
     }
 
     private Optional<Instant> readSince(Optional<Instant> from) {

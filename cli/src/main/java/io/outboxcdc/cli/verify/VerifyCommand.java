@@ -17,7 +17,9 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 
 /** Compares the rows of a running pipeline's outbox with the records in Kafka. */
@@ -70,12 +72,12 @@ public final class VerifyCommand implements Callable<Integer> {
         Report report = new Report();
         try {
             if (json == null) {
-                VerifyResult result = new Verification(options, progress, report).run();
+                VerifyResult result = verify(options, progress, report);
                 report.print(out, result, atLeastOnce);
                 return result.verdict(atLeastOnce).exitCode();
             }
             try (JsonReport all = new JsonReport(options.tempFolder())) {
-                VerifyResult result = new Verification(options, progress, both(report, all)).run();
+                VerifyResult result = verify(options, progress, both(report, all));
                 write(all, options, result);
                 if (!json.equals(STANDARD_OUTPUT)) {
                     report.print(out, result, atLeastOnce);
@@ -85,6 +87,15 @@ public final class VerifyCommand implements Callable<Integer> {
         } catch (CannotVerifyException | UncheckedIOException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private VerifyResult verify(VerifyOptions options, VerifyProgress progress, FindingSink sink)
+            throws InterruptedException {
+        AbandonedEvents abandoned =
+                new AbandonedEvents(options.tables().connector().isPresent() ? arguments.divergences() : List.of());
+        VerifyResult result = new Verification(options, progress, both(sink, abandoned)).run();
+        abandoned.events().forEach(event -> sink.abandoned(event.id(), event.place()));
+        return abandoned.note(options.wholeTable()).map(result::withNote).orElse(result);
     }
 
     /** Before the comparison, which may take long, and whose result would be gone; when it fails, an earlier result must not pass for its own. */
@@ -132,6 +143,18 @@ public final class VerifyCommand implements Callable<Integer> {
             public void restart() {
                 one.restart();
                 other.restart();
+            }
+
+            @Override
+            public void read(UUID key, long timestamp) {
+                one.read(key, timestamp);
+                other.read(key, timestamp);
+            }
+
+            @Override
+            public void abandoned(String id, Place place) {
+                one.abandoned(id, place);
+                other.abandoned(id, place);
             }
 
             @Override

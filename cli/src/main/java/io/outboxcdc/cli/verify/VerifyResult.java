@@ -74,6 +74,12 @@ public record VerifyResult(
         return doubts().isEmpty() ? Verdict.CLEAN : Verdict.UNDECIDED;
     }
 
+    VerifyResult withNote(String note) {
+        List<String> all = new ArrayList<>(notes);
+        all.add(note);
+        return new VerifyResult(tables, tally, records, recordsWithoutId, topics, slots, order, complete, all);
+    }
+
     /** What keeps a result without a fault from being clean, for a person. */
     List<String> doubts() {
         List<String> doubts = new ArrayList<>();

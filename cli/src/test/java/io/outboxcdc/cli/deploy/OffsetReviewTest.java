@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.deploy;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.Situation.Reader;
 import io.outboxcdc.cli.slot.Situation.Server;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,7 +33,7 @@ class OffsetReviewTest {
     })
     void anOffsetHasToLieBetweenTheSlotAndTheServersEnd(
             @Nullable String slot, @Nullable String offset, String end, @Nullable String problem) {
-        assertThat(OffsetReview.problems("outbox", situation(slot, offset, end)))
+        assertThat(problems("outbox", situation(slot, offset, end)))
                 .extracting(Finding::code)
                 .isEqualTo(Optional.ofNullable(problem).stream().toList());
     }
@@ -39,22 +41,22 @@ class OffsetReviewTest {
     /** What would break: a typo in the slot's name is told as a loss, and somebody makes a slot anew that is well. */
     @Test
     void theOffsetOfAConnectorThatReadsAnotherSlotSaysNothingOfThisOne() {
-        assertThat(OffsetReview.problems("outbxo", situation(null, "0/20", "0/30")))
-                .isEmpty();
+        assertThat(problems("outbxo", situation(null, "0/20", "0/30"))).isEmpty();
     }
 
     @Test
     void aGapIsToldWithItsSizeAndWhatToDo() {
-        assertThat(OffsetReview.problems("outbox", situation("0/3000", "0/1000", "0/4000")))
+        assertThat(problems("outbox", situation("0/3000", "0/1000", "0/4000")))
                 .singleElement()
                 .asString()
-                .contains("offset 0/1000", "has confirmed 0/3000", "8.0 kB", "DELETE /connectors/orders/offsets");
+                .contains("offset 0/1000", "has confirmed 0/3000", "8.0 kB", "outboxctl slot recover")
+                .doesNotContain("DELETE");
     }
 
     /** As after a restore, once the new server's WAL has come as far as the old one's. */
     @Test
     void anOffsetBeyondASlotThatNobodyHasReadIsThatOfAnotherSlot() {
-        assertThat(OffsetReview.problems("outbox", situation("0/1000", "0/3000", "0/4000", "0/1000")))
+        assertThat(problems("outbox", situation("0/1000", "0/3000", "0/4000", "0/1000")))
                 .singleElement()
                 .asString()
                 .contains(
@@ -62,11 +64,46 @@ class OffsetReviewTest {
                         "offset 0/3000",
                         "registered at 0/1000",
                         "DELETE /connectors/orders");
-        assertThat(OffsetReview.problems("outbox", situation("0/1000", "0/1000", "0/4000", "0/1000")))
+        assertThat(problems("outbox", situation("0/1000", "0/1000", "0/4000", "0/1000")))
                 .isEmpty();
-        assertThat(OffsetReview.problems("outbox", situation("0/2000", "0/3000", "0/4000", "0/1000")))
+        assertThat(problems("outbox", situation("0/2000", "0/3000", "0/4000", "0/1000")))
                 .as("the slot was read")
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OutboxConnector, 1, 0/20,",
+        "OutboxConnector, 1, 0/50, OFFSET_GAP",
+        "OutboxConnector, 2, 0/20, OFFSET_AHEAD",
+        "OutboxConnector, , 0/20, OFFSET_AHEAD",
+        "PostgresConnector, 1, 0/20, OFFSET_AHEAD"
+    })
+    void anOffsetOfAnEarlierTimelineIsLeftToATaskThatChecksIt(
+            String plugin, @Nullable Integer timeline, String slot, @Nullable String code) {
+        Optional<Lsn> at = Optional.of(Lsn.parse("0/40"));
+        StoredOffset offset = new StoredOffset(
+                at, at, at, Optional.empty(), Optional.ofNullable(timeline), Optional.empty(), Optional.empty());
+        Reader reader = new Reader(
+                "orders",
+                "STOPPED",
+                0,
+                "outbox",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(offset));
+        Situation promoted = situation(slot, null, slot);
+        Pipeline pipeline = Pipeline.of(Map.of("slot.name", "outbox", "connector.class", plugin));
+
+        assertThat(OffsetReview.problems(
+                        pipeline, new Situation(promoted.server(), promoted.slot(), Optional.of(reader)), 2))
+                .extracting(Finding::code)
+                .isEqualTo(Optional.ofNullable(code).stream().toList());
+    }
+
+    private static List<Finding> problems(String slot, Situation situation) {
+        return OffsetReview.problems(Pipeline.of(Map.of("slot.name", slot)), situation, 1);
     }
 
     private static Situation situation(@Nullable String slot, @Nullable String offset, String end) {

@@ -95,16 +95,21 @@ public final class TestServer implements AutoCloseable {
 
     /** SIGKILL to all of its processes, if it has not ended by itself, as when its machine is gone. */
     public void kill() throws IOException {
-        List<ProcessHandle> processes = processes();
-        processes.forEach(ProcessHandle::destroyForcibly);
-        processes.forEach(process -> process.onExit().join());
-        SharedMemory.free(data);
+        kill(data);
         // Lets go of the data folder, so that it can be started on again.
         server.close();
     }
 
+    /** The same for a server that another program has started in this folder. */
+    public static void kill(Path data) throws IOException {
+        List<ProcessHandle> processes = processes(data);
+        processes.forEach(ProcessHandle::destroyForcibly);
+        processes.forEach(process -> process.onExit().join());
+        SharedMemory.free(data);
+    }
+
     /** The main process and all beneath it. */
-    private List<ProcessHandle> processes() throws IOException {
+    private static List<ProcessHandle> processes(Path data) throws IOException {
         Path file = data.resolve("postmaster.pid");
         if (Files.notExists(file)) {
             return List.of();

@@ -51,13 +51,22 @@ public record ConnectorFacts(
     }
 
     public Facts.Connector forChecks() {
-        return new Facts.Connector(name, state, version, Pipeline.of(config));
+        return new Facts.Connector(
+                name,
+                state,
+                version,
+                Pipeline.of(config),
+                offset.value().flatMap(stored -> stored).flatMap(StoredOffset::deliveryGuard));
     }
 
     /** Whether the connector and at least one task say that they run. */
     public boolean saysRunning() {
         return state.equals("RUNNING")
                 && tasks.stream().anyMatch(task -> task.state().equals("RUNNING"));
+    }
+
+    public Optional<Divergence> divergence() {
+        return offset.value().flatMap(stored -> stored).flatMap(StoredOffset::divergence);
     }
 
     /** The tasks that failed. */

@@ -22,12 +22,14 @@ public final class Failover {
         if (!expected.failoverRequired() || slot.isEmpty()) {
             return List.of();
         }
-        if (server.majorVersion() < COPIES_SINCE) {
-            return List.of("the server is PostgreSQL " + server.majorVersion()
-                    + ", and slot synchronization requires 17 or later");
+        boolean builtIn = server.majorVersion() >= COPIES_SINCE;
+        if (!builtIn && server.standbys().isEmpty()) {
+            return List.of(
+                    "the server is PostgreSQL " + server.majorVersion()
+                            + ", and slot synchronization requires 17 or later; if Patroni copies the slot, set standby.jdbc.urls");
         }
         List<String> problems = new ArrayList<>();
-        if (!slot.get().failover()) {
+        if (builtIn && !slot.get().failover()) {
             problems.add("the slot is not marked for failover (ALTER_REPLICATION_SLOT " + expected.slot()
                     + " (FAILOVER true) over a replication connection, and slot.failover of the connector)");
         }
@@ -35,7 +37,7 @@ public final class Failover {
                 .noneMatch(holder -> holder.kind() == Holder.Kind.PHYSICAL_SLOT && holder.active())) {
             problems.add("no standby reads a physical slot of the primary (primary_slot_name of the standby)");
         }
-        if (server.standbySlots().isEmpty()) {
+        if (builtIn && server.standbySlots().isEmpty()) {
             problems.add("synchronized_standby_slots is empty on the primary, so the connector"
                     + " can deliver events that no standby has received");
         }
@@ -47,8 +49,10 @@ public final class Failover {
                     .value()
                     .map(ready -> !ready.contains(expected.slot()))
                     .orElse(false)) {
-                problems.add("standby " + standby.address() + " has no synchronized slot (sync_replication_slots,"
-                        + " hot_standby_feedback, and dbname in primary_conninfo of the standby)");
+                problems.add("standby " + standby.address() + " has no synchronized slot ("
+                        + (builtIn
+                                ? "sync_replication_slots, hot_standby_feedback, and dbname in primary_conninfo of the standby)"
+                                : "a permanent slot in Patroni, and hot_standby_feedback)"));
             }
         }
         return List.copyOf(problems);

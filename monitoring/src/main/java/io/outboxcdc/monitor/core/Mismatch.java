@@ -88,6 +88,10 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
             return new Mismatch(
                     madeAnew(sample, before), Optional.empty(), false, skipped(sample, before, Optional.empty()));
         }
+        if (resumesAtFork(sample)) {
+            return new Mismatch(
+                    gap(sample, before), Optional.empty(), isReaderMissing(sample, before), Optional.empty());
+        }
         Optional<Ahead> ahead = ahead(sample, before);
         return new Mismatch(
                 gap(sample, before), ahead, isReaderMissing(sample, before), skipped(sample, before, ahead));
@@ -108,7 +112,17 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
                                 .isPresent())
                 .or(() -> ahead.filter(found -> isWrittenHere(sample))
                         .map(found -> new Skipped(found.head(), found.offset(), sample.now(), Optional.of(false))))
+                .filter(found -> found.setForward().orElse(false) || !sample.taskChecksContinuity())
                 .or(() -> setForward(sample));
+    }
+
+    /** An offset of an earlier timeline cannot be compared with the end of this one. */
+    private static boolean resumesAtFork(Observation sample) {
+        return sample.taskChecksContinuity()
+                && isWrittenHere(sample)
+                && sample.storedOffset()
+                        .orElseThrow()
+                        .precedes(sample.server().value().orElseThrow().timeline());
     }
 
     /** Kafka Connect lets nobody alter the offsets of a connector that runs. */

@@ -1,5 +1,8 @@
 package io.outboxcdc.monitor.core;
 
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.model.Pipeline;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -85,6 +88,22 @@ public record Observation(
         return connectorFacts()
                 .filter(facts -> facts.offset().value().isPresent())
                 .isPresent();
+    }
+
+    /** Whether the task is known to go back or fail after a promotion or restore, and so skips nothing. */
+    public boolean taskChecksContinuity() {
+        return otherSlot().isEmpty()
+                && connectorFacts()
+                        .flatMap(facts ->
+                                storedOffset().filter(offset -> offset.isCheckedBy(Pipeline.of(facts.config()))))
+                        .isPresent();
+    }
+
+    /** The warning that Kafka may have events that the database lost. */
+    public Optional<Finding> divergence() {
+        return connectorFacts()
+                .flatMap(facts -> facts.divergence().map(found -> found.finding(facts.name())))
+                .filter(finding -> !expected.accepted().contains(finding.code()));
     }
 
     /** The slot that the connector reads in place of the expected one. */

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.monitor.core.ConnectorFacts;
+import io.outboxcdc.monitor.core.Divergence;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.Reading;
 import io.outboxcdc.monitor.core.StoredOffset;
@@ -179,7 +180,22 @@ public final class ConnectReader {
         Optional<Instant> time = json.path("ts_usec").canConvertToLong()
                 ? Optional.of(Instant.EPOCH.plus(json.path("ts_usec").asLong(), ChronoUnit.MICROS))
                 : Optional.empty();
-        return new StoredOffset(lsn(json, "lsn_commit"), lsn(json, "lsn_proc"), lsn(json, "lsn"), time);
+        return new StoredOffset(
+                lsn(json, "lsn_commit"),
+                lsn(json, "lsn_proc"),
+                lsn(json, "lsn"),
+                time,
+                Optional.of(json.path("outbox_timeline").asInt()).filter(timeline -> timeline > 0),
+                divergence(json),
+                Optional.of(json.path("delivery_guard"))
+                        .filter(JsonNode::isBoolean)
+                        .map(JsonNode::asBoolean));
+    }
+
+    private static Optional<Divergence> divergence(JsonNode json) {
+        Instant at = Instant.ofEpochMilli(json.path("outbox_abandoned_at").asLong());
+        return lsn(json, "outbox_abandoned_from")
+                .flatMap(from -> lsn(json, "outbox_abandoned_to").map(to -> new Divergence(from, to, at)));
     }
 
     private static Optional<Lsn> lsn(JsonNode json, String field) {

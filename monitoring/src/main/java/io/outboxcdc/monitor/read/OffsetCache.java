@@ -80,8 +80,8 @@ final class OffsetCache {
         }
         boolean overtaken =
                 last.coversSlot() && Gap.between(confirmed, last.offset).isPresent();
-        return Optional.of(Reading.known(
-                overtaken ? Optional.of(new StoredOffset(confirmed, confirmed, confirmed)) : last.offset));
+        return Optional.of(
+                Reading.known(overtaken ? last.offset.map(stored -> stored.movedTo(confirmed)) : last.offset));
     }
 
     private long lifetime(long nanos, Context now) {

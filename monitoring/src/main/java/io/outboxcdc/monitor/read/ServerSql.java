@@ -128,8 +128,9 @@ final class ServerSql {
 
     /** On a standby: the slots that it could go on with. PostgreSQL 17 and newer. */
     static final String READY_COPIES = """
-            SELECT slot_name FROM pg_replication_slots
-            WHERE pg_is_in_recovery() AND synced AND NOT temporary AND invalidation_reason IS NULL
+            SELECT slot_name FROM pg_replication_slots s, to_jsonb(s) j
+            WHERE pg_is_in_recovery() AND NOT temporary AND wal_status <> 'lost' AND j ->> 'invalidation_reason' IS NULL
+                AND coalesce(j ->> 'synced', current_setting('hot_standby_feedback'))::boolean
             """;
 
     private ServerSql() {}

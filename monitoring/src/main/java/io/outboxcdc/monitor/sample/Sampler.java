@@ -262,6 +262,7 @@ public final class Sampler {
         }
         List<String> findings = new ArrayList<>(Preflight.of(server, facts));
         samples.forEach(sample -> Preflight.ofWatch(sample).ifPresent(findings::add));
+        samples.forEach(sample -> sample.divergence().ifPresent(found -> findings.add(found.object() + ": " + found)));
         return findings;
     }
 

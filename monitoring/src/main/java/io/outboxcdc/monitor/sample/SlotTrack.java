@@ -45,6 +45,8 @@ final class SlotTrack {
     private Instant since = Instant.EPOCH;
     private Measures measures = Measures.NONE;
     private Optional<Lsn> sent = Optional.empty();
+    /** As last seen: Connect may not answer in the sample that shows a promotion. */
+    private boolean taskChecksContinuity;
 
     SlotTrack(ExpectedSlot expected, StateDecision decision, Duration interval) {
         this.expected = expected;
@@ -89,6 +91,9 @@ final class SlotTrack {
      * it before the monitor, so only what was stored before the promotion counts.
      */
     void promoted(Instant now, Promotion promotion) {
+        if (taskChecksContinuity) {
+            return;
+        }
         Instant begin = now.minusMillis(Math.round(promotion.secondsAgo() * MILLIS));
         Optional<Lsn> stored = offsets.points().stream()
                 .filter(point -> point.millis() < begin.toEpochMilli())
@@ -132,6 +137,9 @@ final class SlotTrack {
     }
 
     SlotStatus take(Observation sample, ServerTrack server) {
+        if (sample.storedOffset().isPresent()) {
+            taskChecksContinuity = sample.taskChecksContinuity();
+        }
         StateFinding finding = decision.of(sample);
         if (finding.state() != state || since.equals(Instant.EPOCH)) {
             state = finding.state();

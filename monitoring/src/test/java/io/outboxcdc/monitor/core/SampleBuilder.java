@@ -82,6 +82,7 @@ public final class SampleBuilder {
     private long maxWalBytes = 32 * MB;
     private Optional<Set<String>> published = Optional.of(Set.of("outbox"));
     private boolean publicationYounger;
+    private Optional<Integer> offsetTimeline = Optional.empty();
     private boolean configured;
     private long archiverHolds;
     private long standbyHolds;
@@ -542,6 +543,10 @@ public final class SampleBuilder {
                 : Optional.of(new StoredOffset(
                         Optional.of(new Lsn(head + offsetAgainstHead.getAsLong())),
                         Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        offsetTimeline,
+                        Optional.empty(),
                         Optional.empty()));
         Map<String, String> settings = new HashMap<>(config);
         settings.putIfAbsent("slot.name", "outbox");
@@ -552,6 +557,12 @@ public final class SampleBuilder {
                 List.of(new ConnectorFacts.Task(0, taskState, failure)),
                 settings,
                 offsetUnreadable ? Reading.unknown("request timed out") : Reading.known(offset))));
+    }
+
+    /** A connector of this class, whose offset names timeline 1. */
+    public SampleBuilder offsetWithTimeline(String connectorClass) {
+        offsetTimeline = Optional.of(1);
+        return config(Map.of("connector.class", connectorClass));
     }
 
     /** The sample. */

@@ -210,6 +210,29 @@ class SlotTrackTest {
         assertThat(take(stopped().noOffset()).finding().state()).isEqualTo(SlotState.INACTIVE);
     }
 
+    @Test
+    void aTaskThatChecksContinuitySkipsNothingAfterAPromotion() {
+        take(healthy().offsetWithTimeline("OutboxConnector"));
+        storedAt(NOW, 1000);
+        slot.promoted(NOW.plusSeconds(20), new Promotion(new Lsn(700), 10));
+        SampleBuilder promoted = healthy().promoted(2, 0, 1).offsetAgainstHead(MB);
+
+        assertThat(skipped(healthy().connectDown("refused"))).isEmpty();
+        assertThat(take(promoted.offsetWithTimeline("OutboxConnector"))
+                        .observation()
+                        .mismatch())
+                .isEqualTo(Mismatch.NONE);
+        assertThat(skipped(promoted.offsetWithTimeline("PostgresConnector"))).contains(MB);
+    }
+
+    @Test
+    void aRestoreIsReportedOnlyUntilATaskThatChecksContinuityHasGoneBack() {
+        SampleBuilder restored = healthy().offsetWithTimeline("OutboxConnector");
+
+        assertThat(ahead(restored.offsetAgainstHead(MB))).isEqualTo(MB);
+        assertThat(take(restored.offsetAgainstHead(0)).observation().mismatch()).isEqualTo(Mismatch.NONE);
+    }
+
     private static SampleBuilder stopped() {
         return healthy()
                 .inactive()

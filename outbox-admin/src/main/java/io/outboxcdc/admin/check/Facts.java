@@ -17,7 +17,14 @@ import java.util.function.Predicate;
 public record Facts(String name, List<Connector> connectors, Optional<Catalog> database, Optional<KafkaCluster> kafka) {
 
     /** A deployed connector. The plugin's {@code version} is empty text before Connect 4.1. */
-    public record Connector(String name, String state, String version, Pipeline pipeline) {}
+    public record Connector(
+            String name, String state, String version, Pipeline pipeline, Optional<Boolean> deliveryGuard) {
+
+        /** One whose offset does not say whether its task has a delivery guard. */
+        public Connector(String name, String state, String version, Pipeline pipeline) {
+            this(name, state, version, pipeline, Optional.empty());
+        }
+    }
 
     public static Facts none(String name) {
         return new Facts(name, List.of(), Optional.empty(), Optional.empty());

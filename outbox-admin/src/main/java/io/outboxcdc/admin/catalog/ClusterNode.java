@@ -1,0 +1,63 @@
+package io.outboxcdc.admin.catalog;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One server's part in physical replication, and its slot of the pipeline. Any role may read it.
+ *
+ * @param started identifies a server that has several addresses
+ * @param synchronous whether commits wait for a standby by default
+ * @param holdsBack whether failover slots wait for a standby
+ * @param synchronizes whether it copies its primary's failover slots
+ * @param patroni whether Patroni is connected
+ * @param standbys the application names of the connected standbys
+ * @param unprotected those for which it keeps no catalog rows, as a logical slot on the standby would require
+ * @param slot empty also while a copy is temporary, since a promotion drops that
+ */
+public record ClusterNode(
+        int version,
+        String started,
+        boolean inRecovery,
+        boolean synchronous,
+        boolean holdsBack,
+        boolean synchronizes,
+        boolean patroni,
+        List<String> standbys,
+        List<String> unprotected,
+        Optional<ReplicationSlot> slot) {
+
+    /** Only logical WAL senders have a database. */
+    private static final String SQL = """
+            WITH standby AS (
+                SELECT r.application_name AS name, s.catalog_xmin
+                FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) LEFT JOIN pg_replication_slots s ON s.active_pid = r.pid
+                WHERE a.datid IS NULL AND r.application_name !~ '^(pg_basebackup|pg_receivewal|barman_)')
+            SELECT pg_postmaster_start_time() AS started, pg_is_in_recovery() AS in_recovery,
+                current_setting('synchronous_standby_names') <> ''
+                    AND current_setting('synchronous_commit') NOT IN ('off', 'local') AS synchronous,
+                current_setting('synchronized_standby_slots', true) <> '' AS holds_back,
+                current_setting('sync_replication_slots', true) = 'on' AS synchronizes,
+                EXISTS (SELECT FROM pg_stat_activity WHERE application_name LIKE 'Patroni%') AS patroni,
+                ARRAY(SELECT name FROM standby ORDER BY 1) AS standbys,
+                ARRAY(SELECT name FROM standby WHERE catalog_xmin IS NULL ORDER BY 1) AS unprotected,
+                (SELECT temporary FROM pg_replication_slots WHERE slot_name = ?) AS temporary
+            """;
+
+    public static ClusterNode read(Connection connection, String slot) throws SQLException {
+        Queries.RowMapper<ClusterNode> node = row -> new ClusterNode(
+                connection.getMetaData().getDatabaseMajorVersion(),
+                row.getString("started"),
+                row.getBoolean("in_recovery"),
+                row.getBoolean("synchronous"),
+                row.getBoolean("holds_back"),
+                row.getBoolean("synchronizes"),
+                row.getBoolean("patroni"),
+                Queries.texts(row, "standbys"),
+                Queries.texts(row, "unprotected"),
+                row.getBoolean("temporary") ? Optional.empty() : new CatalogReader(connection).slot(slot));
+        return new Queries(connection).list(SQL, node, slot).get(0);
+    }
+}
