@@ -12,11 +12,10 @@ import java.util.Set;
 import javax.sql.DataSource;
 
 /**
- * Which messages a consumer has had, in the table {@code public.inbox} (sql/70_inbox.sql). A message is claimed in the
- * transaction of its effect: both are committed, or neither. Of two transactions that claim one message the second waits
- * for the first, and finds a repeat when that was committed.
+ * Deduplicates messages by recording each id (a claim) in the same transaction as the message's effect. If two
+ * transactions claim one message, the second waits, and sees a duplicate if the first commits.
  *
- * <p>The role needs {@code inbox_consumer}. Thread-safe; a connection serves one thread at a time.
+ * <p>Needs {@code sql/70_inbox.sql} and the role {@code inbox_consumer}. Thread-safe, with one connection per thread.
  */
 public final class Inbox {
 
@@ -46,15 +45,15 @@ public final class Inbox {
     }
 
     /**
-     * The inbox of a consumer. Consumers that do different things have different names, and each handles a message once.
+     * Returns a consumer's inbox in {@code public.inbox}. Each consumer name handles a message once.
      *
-     * @throws IllegalArgumentException when the name is blank
+     * @throws IllegalArgumentException if the name is blank
      */
     public static Inbox of(String consumer) {
         return of(consumer, TableName.INBOX);
     }
 
-    /** The same for an inbox table other than {@code public.inbox}. */
+    /** Returns a consumer's inbox in another table. */
     public static Inbox of(String consumer, TableName table) {
         if (consumer.isBlank()) {
             throw new IllegalArgumentException("The consumer has no name. Use a stable one, such as its group id.");
@@ -73,12 +72,12 @@ public final class Inbox {
     }
 
     /**
-     * Claims a message in the transaction of the caller, who then makes the effect in the same transaction.
+     * Claims a message in the caller's transaction. Apply its effect in the same transaction.
      *
-     * @param messageId of characters that the database's encoding has; a database in UTF-8 has all but U+0000
-     * @return false for a repeat: the effect is there already, so leave it out
-     * @throws IllegalStateException when the connection is in auto-commit mode
-     * @throws SQLException when the database refuses; the transaction has to be rolled back
+     * @param messageId must be valid in the database encoding; UTF-8 allows everything but U+0000
+     * @return false for a duplicate, which the caller must skip
+     * @throws IllegalStateException if the connection is in auto-commit mode
+     * @throws SQLException if the statement fails; roll back the transaction
      */
     public boolean claim(Connection connection, String messageId) throws SQLException {
         requireTransaction(connection);
@@ -90,11 +89,11 @@ public final class Inbox {
     }
 
     /**
-     * Claims several messages by one statement, in the transaction of the caller.
+     * Claims several messages with one statement, in the caller's transaction.
      *
-     * @return the ids that are new; the others are repeats
-     * @throws IllegalStateException when the connection is in auto-commit mode
-     * @throws SQLException when the database refuses; the transaction has to be rolled back
+     * @return the new ids; the others are duplicates
+     * @throws IllegalStateException if the connection is in auto-commit mode
+     * @throws SQLException if the statement fails; roll back the transaction
      */
     public Set<String> claimAll(Connection connection, Collection<String> messageIds) throws SQLException {
         requireTransaction(connection);
@@ -125,12 +124,11 @@ public final class Inbox {
     }
 
     /**
-     * Claims a message and makes its effect, in a transaction of its own. When the effect throws, neither is there.
+     * Claims a message and applies its effect in a new transaction. If the effect throws, both are rolled back.
      *
-     * @param effect writes through the connection that it gets; it may run again after a failure, so nothing else that it
-     *     does is kept from happening twice
-     * @return false for a repeat: the effect was not run
-     * @throws Exception what the effect throws, or the database
+     * @param effect can run again after a failure; only writes on its connection take effect once
+     * @return false for a duplicate, whose effect did not run
+     * @throws Exception if the effect or the database fails
      */
     public boolean handleOnce(DataSource dataSource, String messageId, Effect effect) throws Exception {
         try (Transaction transaction = Transaction.begin(dataSource)) {
@@ -143,11 +141,11 @@ public final class Inbox {
         }
     }
 
-    /** What a message does, in a transaction that is not its own. */
+    /** The effect of a message, applied in the transaction of its claim. */
     @FunctionalInterface
     public interface Effect {
 
-        /** Writes through {@code connection}, which it neither commits nor rolls back nor closes. */
+        /** Writes on {@code connection}. Must not commit, roll back or close it. */
         void apply(Connection connection) throws Exception;
     }
 

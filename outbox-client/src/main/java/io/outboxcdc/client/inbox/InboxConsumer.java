@@ -14,12 +14,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 
 /**
- * Reads topics and makes the effect of each message once. Offsets are committed after the database has committed, so a crash
- * brings repeats, and the inbox knows them. A message whose handler throws goes into {@code inbox_message} and is tried
- * again from there, with those of its key in their order behind it; the offset moves on and other keys flow. While the
- * database does not answer, nothing is read and no offset moves.
+ * A Kafka consumer that applies the effect of each message once. It commits offsets after the database transaction, and
+ * skips the duplicates that a crash causes. A failed message is stored in {@code inbox_message} and retried. Later
+ * messages with its key wait in order, and other keys continue. While the database is unavailable, offsets do not
+ * advance.
  *
- * <p>{@link #run()} works until {@link #close()}, on the caller's thread:
+ * <p>{@link #run()} blocks until {@link #close()}:
  *
  * <pre>{@code
  * InboxConsumer consumer = InboxConsumer.builder("billing", dataSource, handler)
@@ -29,8 +29,7 @@ import javax.sql.DataSource;
  * new Thread(consumer, "billing").start();
  * }</pre>
  *
- * <p>Needs one connection of the data source at a time, and one more for each worker. Several instances, in as many
- * processes as one likes, share the work as a consumer group does.
+ * <p>It needs one connection, plus one per worker. Instances with the same name form a consumer group.
  */
 public final class InboxConsumer implements Runnable, AutoCloseable {
 
@@ -53,24 +52,26 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
     }
 
     /**
-     * Begins the description of a consumer.
+     * Returns a builder.
      *
-     * @param consumer the name that messages are claimed under, and the group id if none is given; keep it
-     * @param dataSource of the database that has the inbox and gets the effects; the role needs {@code inbox_consumer}
+     * @param consumer the name under which messages are claimed, and the default group id; changing it abandons the
+     *     claims
+     * @param dataSource the database of the inbox and the effects; its role needs {@code inbox_consumer}
      */
     public static InboxConsumerBuilder builder(String consumer, DataSource dataSource, MessageHandler handler) {
         return new InboxConsumerBuilder(consumer, dataSource, handler);
     }
 
-    /** What was done until now. */
+    /** Returns the totals since this consumer was created. */
     public InboxCounts counts() {
         return counters.counts();
     }
 
     /**
-     * Works until {@link #close()} or an interrupt; may be called once.
+     * Consumes until {@link #close()} or an interrupt. Call it only once.
      *
-     * @throws org.apache.kafka.common.KafkaException when Kafka refuses for good: no such group, no right, no offset
+     * @throws org.apache.kafka.common.KafkaException on a permanent error, such as an invalid group, a missing ACL or a
+     *     missing offset
      */
     @Override
     public void run() {
@@ -149,10 +150,10 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
     }
 
     /**
-     * Ends {@link #run()} after the messages at hand, and returns when it has ended. When they take longer than 5 s it ends
-     * between two of them, and those of its last transaction come again.
+     * Stops {@link #run()} after the current messages, and waits for it. After 5 seconds it stops between two messages,
+     * and those of the open transaction are redelivered.
      *
-     * @throws IllegalStateException when a handler has not returned after 30 s
+     * @throws IllegalStateException if a handler has not returned after 30 seconds
      */
     @Override
     public void close() {

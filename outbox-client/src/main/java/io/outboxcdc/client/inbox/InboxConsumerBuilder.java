@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import javax.sql.DataSource;
 
-/** Describes an {@link InboxConsumer}. Not thread-safe. */
+/** Builds an {@link InboxConsumer}. Not thread-safe. */
 public final class InboxConsumerBuilder {
 
     final DataSource dataSource;
@@ -40,43 +40,43 @@ public final class InboxConsumerBuilder {
         return this;
     }
 
-    /** A setting of Kafka's consumer, such as {@code bootstrap.servers}; what fits goes to the dead letters' producer too. */
+    /** Sets a Kafka consumer property. Those that also apply to producers configure the dead-letter producer too. */
     public InboxConsumerBuilder kafka(String name, Object value) {
         kafka.put(name, value);
         return this;
     }
 
-    /** Settings of Kafka's consumer, as above. */
+    /** Sets several properties, as {@link #kafka(String, Object)} does. */
     public InboxConsumerBuilder kafka(Map<String, ?> settings) {
         kafka.putAll(settings);
         return this;
     }
 
-    /** How a message is tried again; {@link RetryPolicy#forever()} if not said. */
+    /** The retry policy; the default is {@link RetryPolicy#forever()}. */
     public InboxConsumerBuilder retry(RetryPolicy policy) {
         retry = policy;
         return this;
     }
 
     /**
-     * Store, then process: every message goes into {@code inbox_message} first and the workers handle it from there. For
-     * handlers that are slow, so that they neither hold back the poll nor are limited by the number of partitions.
+     * Stores every message in {@code inbox_message} and handles it on a worker thread. Slow handlers then do not delay
+     * polling, and the number of partitions does not limit concurrency.
      */
     public InboxConsumerBuilder storeFirst() {
         storeFirst = true;
         return this;
     }
 
-    /** How many threads work on stored messages; 1 if not said. */
+    /** The number of threads that handle stored messages; the default is 1. */
     public InboxConsumerBuilder workers(int number) {
         workers = number;
         return this;
     }
 
     /**
-     * The consumer as described; nothing is connected before it runs.
+     * Builds the consumer, which connects only when it runs.
      *
-     * @throws IllegalArgumentException with everything that is wrong
+     * @throws IllegalArgumentException listing every invalid setting
      */
     public InboxConsumer build() {
         List<String> problems = new ArrayList<>(ConsumerSettings.problems(kafka));

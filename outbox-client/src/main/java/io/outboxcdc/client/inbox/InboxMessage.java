@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A message as it came from its topic. The arrays are not copied: leave them as they are.
+ * A consumed Kafka record. The arrays are not copied, so do not modify them.
  *
- * @param id what repeats are known by: the header {@code id}, or where the record lies when that is missing
- * @param time the record's time
- * @param key the aggregate's id for events of the outbox; messages with one key of a topic keep their order
+ * @param id the deduplication key: the {@code id} header, or else topic, partition and offset
+ * @param time the record timestamp
+ * @param key the aggregate id of an outbox event; messages with the same topic and key keep their order
  * @param value null for a tombstone
- * @param headers in their order; a name may be there several times
+ * @param headers in record order; a name can occur more than once
  */
 @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
 public record InboxMessage(
@@ -63,12 +63,12 @@ public record InboxMessage(
                 .flatMap(header -> text(header.value()));
     }
 
-    /** The header {@code eventType}, in which events of the outbox carry it. */
+    /** The {@code eventType} header, if present. */
     public Optional<String> eventType() {
         return header("eventType");
     }
 
-    /** Where it lies, for logs and errors. */
+    /** Topic, partition and offset, for logs and errors. */
     public String place() {
         return topic + "-" + partition + "@" + offset;
     }
@@ -88,7 +88,7 @@ public record InboxMessage(
                 .array());
     }
 
-    /** Without key, value and headers, which must not get into a log. */
+    /** Omits key, value and headers, so it is safe to log. */
     @Override
     public String toString() {
         return "InboxMessage[id=" + id + ", place=" + place() + "]";

@@ -8,16 +8,15 @@ import java.time.Duration;
 import javax.sql.DataSource;
 
 /**
- * Forgets claims: those that no repeat can come for any more, or that of one message, to have it handled again. A message that
- * comes after its claim was forgotten is new, so the window must be no shorter than the topics keep messages, plus the longest
- * stop of consumer or pipeline that one wants to live through, plus how far back one sends events again.
+ * Deletes claims. A duplicate that arrives after its claim was deleted is handled again, so the window must cover topic
+ * retention plus the longest outage and replay.
  *
- * <p>Deletes in batches, each its own transaction. A claim in a transaction that is open is not seen, so never deleted. The
- * role needs to be a member of {@code inbox_owner}. Thread-safe.
+ * <p>Deletes in batches, one transaction each, and never deletes an uncommitted claim. The role must be a member of
+ * {@code inbox_owner}. Thread-safe.
  */
 public final class InboxRetention {
 
-    /** Kafka's own default keeps messages for 7 days; this leaves three weeks for a stop and for sending again. */
+    /** Kafka's default retention of 7 days, plus about three weeks for outages and replays. */
     public static final Duration DEFAULT_WINDOW = Duration.ofDays(30);
 
     private static final int BATCH = 5_000;
@@ -43,15 +42,15 @@ public final class InboxRetention {
     }
 
     /**
-     * For one consumer.
+     * Creates an instance for one consumer of {@code public.inbox}.
      *
-     * @throws IllegalArgumentException when the window is not positive
+     * @throws IllegalArgumentException if the window is not positive
      */
     public static InboxRetention of(DataSource dataSource, String consumer, Duration window) {
         return of(dataSource, consumer, window, TableName.INBOX);
     }
 
-    /** The same for an inbox table other than {@code public.inbox}. */
+    /** Creates an instance for one consumer of another inbox table. */
     public static InboxRetention of(DataSource dataSource, String consumer, Duration window, TableName table) {
         if (window.isNegative() || window.isZero()) {
             throw new IllegalArgumentException("The retention window is " + window
@@ -61,9 +60,9 @@ public final class InboxRetention {
     }
 
     /**
-     * Forgets the claim of one message, however old: sent again, it is new. For a dead letter, when what was wrong is mended.
+     * Deletes one claim regardless of its age, for example before you redrive a dead letter.
      *
-     * @return false when there is no such claim
+     * @return false if there is no such claim
      */
     public boolean forget(String messageId) throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource);
@@ -78,10 +77,10 @@ public final class InboxRetention {
     }
 
     /**
-     * Forgets all claims that are older than the window.
+     * Deletes all claims that are older than the window.
      *
-     * @return how many
-     * @throws SQLException when the database refuses; what was deleted until then stays deleted
+     * @return the number of deleted claims
+     * @throws SQLException if a batch fails; earlier batches stay deleted
      */
     public long forget() throws SQLException {
         long forgotten = 0;

@@ -3,10 +3,10 @@ package io.outboxcdc.client.inbox;
 import java.sql.Connection;
 
 /**
- * Makes the effect of a message. What it writes through the connection happens once for each message and consumer; what it
- * does besides (a mail, a call) may happen again after a failure.
+ * Applies the effect of a message. Writes on the connection take effect once per message and consumer. Other effects,
+ * such as HTTP calls, can repeat after a failure.
  *
- * <p>Called by several threads at once for messages of different keys, never for two of one key.
+ * <p>Can be called concurrently for different keys, but never for the same key.
  */
 @FunctionalInterface
 public interface MessageHandler {
@@ -14,8 +14,8 @@ public interface MessageHandler {
     /**
      * Handles a message that this consumer has not handled before.
      *
-     * @param connection in a transaction that is not the handler's: it neither commits nor rolls back nor closes
-     * @throws Exception to give the message up for now: nothing of its effect is kept, and it comes again later
+     * @param connection in the transaction of the claim; do not commit, roll back or close it
+     * @throws Exception to roll back the effect and retry the message later
      */
     void handle(Connection connection, InboxMessage message) throws Exception;
 }

@@ -6,14 +6,13 @@ import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * How often and when a message is tried that its handler has thrown at. Meanwhile the later messages of its key wait behind
- * it, and other keys flow.
+ * When and how often a failed message is retried. Later messages with its key wait; other keys continue.
  *
- * @param firstDelay before the second attempt; doubled before each further one, and up to a quarter more at random
- * @param maxDelay the longest delay
- * @param maxAttempts after how many attempts it is over; empty: never
- * @param deadLetterTopic where a message goes when it is over, and its key continues without it; empty: it is parked, and its
- *     key waits for a person
+ * @param firstDelay the delay before the first retry; it doubles with each attempt, plus up to 25% jitter
+ * @param maxDelay the longest delay, before jitter
+ * @param maxAttempts the maximum number of attempts, or empty for no limit
+ * @param deadLetterTopic receives a message after its last attempt, which releases its key; if empty, the message is
+ *     parked and blocks its key
  */
 public record RetryPolicy(
         Duration firstDelay, Duration maxDelay, OptionalInt maxAttempts, Optional<String> deadLetterTopic) {
@@ -37,22 +36,22 @@ public record RetryPolicy(
         }
     }
 
-    /** One attempt after another, from a second to five minutes apart, without end: the order of a key is never given up. */
+    /** Retries without limit, with delays from one second to five minutes. Never reorders a key. */
     public static RetryPolicy forever() {
         return FOREVER;
     }
 
-    /** A copy with these delays. */
+    /** Returns a copy with these delays. */
     public RetryPolicy withDelays(Duration first, Duration longest) {
         return new RetryPolicy(first, longest, maxAttempts, deadLetterTopic);
     }
 
-    /** A copy that parks a message after so many attempts; its key waits until a person decides. */
+    /** Returns a copy that parks a message after this many attempts, until an operator retries or discards it. */
     public RetryPolicy parkAfter(int attempts) {
         return new RetryPolicy(firstDelay, maxDelay, OptionalInt.of(attempts), Optional.empty());
     }
 
-    /** A copy that sends a message to a dead-letter topic after so many attempts; its key goes on, out of order. */
+    /** Returns a copy that sends a message to a dead-letter topic after this many attempts, and releases its key. */
     public RetryPolicy deadLetterAfter(int attempts, String topic) {
         return new RetryPolicy(firstDelay, maxDelay, OptionalInt.of(attempts), Optional.of(topic));
     }

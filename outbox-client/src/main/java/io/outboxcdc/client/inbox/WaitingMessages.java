@@ -11,8 +11,8 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
- * For the person who decides about messages that failed: what waits, and why; try it again now; let it go. Each call is a
- * transaction of its own. The role needs {@code inbox_consumer}. Thread-safe.
+ * Lists, retries and discards the failed messages of one consumer. Each call runs in its own transaction and needs the
+ * role {@code inbox_consumer}. Thread-safe.
  */
 public final class WaitingMessages {
 
@@ -43,24 +43,24 @@ public final class WaitingMessages {
     }
 
     /**
-     * A message that its handler has thrown at.
+     * A message whose handler failed.
      *
-     * @param parked whether it waits for a person
-     * @param lastError what the handler threw; it may quote the message, so keep it out of logs
+     * @param parked whether retries have stopped until an operator retries or discards it
+     * @param lastError the exception with its causes and stack frames; it can quote the payload, so do not log it
      */
     public record Failed(InboxMessage message, boolean parked, int attempts, Optional<String> lastError) {}
 
-    /** Those of one consumer. */
+    /** Creates an instance for one consumer of {@code public.inbox}. */
     public static WaitingMessages of(DataSource dataSource, String consumer) {
         return of(dataSource, consumer, TableName.INBOX);
     }
 
-    /** The same for an inbox table other than {@code public.inbox}. */
+    /** Creates an instance for one consumer of another inbox table. */
     public static WaitingMessages of(DataSource dataSource, String consumer, TableName table) {
         return new WaitingMessages(dataSource, consumer, table);
     }
 
-    /** The messages that failed, the oldest first, {@code limit} at most. */
+    /** Returns up to {@code limit} failed messages, oldest first. */
     public List<Failed> failed(int limit) throws SQLException {
         List<Failed> failed = new ArrayList<>();
         try (Transaction transaction = Transaction.begin(dataSource);
@@ -81,19 +81,17 @@ public final class WaitingMessages {
         return failed;
     }
 
-    /** Has a message tried at once, as if for the first time. False when it does not wait. */
+    /** Resets the attempts of a message and makes it due. Returns false if it is not stored. */
     public boolean retry(String messageId) throws SQLException {
         return update(RETRY, messageId) == 1;
     }
 
-    /** Has all parked messages tried at once, and returns how many. */
+    /** Makes all parked messages due, and returns their number. */
     public int retryParked() throws SQLException {
         return update(RETRY_PARKED);
     }
 
-    /**
-     * Gives a message that failed up for good: its effect is never made and its key goes on. False when it does not wait.
-     */
+    /** Deletes a failed message without handling it, which releases its key. Returns false if it is not stored. */
     public boolean discard(String messageId) throws SQLException {
         return update(DISCARD, messageId) == 1;
     }

@@ -1,7 +1,7 @@
 /**
- * Consuming messages so that each has its effect once for each consumer: the claim of a message and its effect are one
- * database transaction. {@link io.outboxcdc.client.inbox.Inbox} alone needs the JDK only;
- * {@link io.outboxcdc.client.inbox.InboxConsumer} needs the Kafka clients.
+ * Idempotent consumers: a message's claim and its effect commit in one database transaction. {@link
+ * io.outboxcdc.client.inbox.Inbox} needs only the JDK; {@link io.outboxcdc.client.inbox.InboxConsumer} also needs
+ * {@code kafka-clients}.
  */
 @NullMarked
 package io.outboxcdc.client.inbox;

@@ -5,30 +5,30 @@ import org.jspecify.annotations.Nullable;
 import java.util.UUID;
 
 /**
- * What is to be said about one event.
+ * A finding about one event.
  *
- * @param kind what it is
- * @param id the event
- * @param at where it was seen first, or, when out of order, where it came too late; null when it was not seen
- * @param times how many rows or records the finding stands for; 1 but for repeats and for ids used by several rows
+ * @param kind the kind of finding
+ * @param id the event id
+ * @param at its first delivery, or the late one if it is out of order; null if it was not received
+ * @param times the number of rows or records concerned; 1 except for duplicates and ids shared by several rows
  */
 public record Finding(Kind kind, UUID id, @Nullable Position at, long times) {
 
     /** The kinds of findings. */
     public enum Kind {
-        /** Committed and never seen, though it would have been if it were to come. */
+        /** Committed, overdue and not received. */
         LOST(true),
-        /** Seen more often than once. */
+        /** Received more than once. */
         DUPLICATED(true),
-        /** Seen after an event of its aggregate that was committed later. */
+        /** Received after an event of its aggregate that committed later. */
         OUT_OF_ORDER(true),
-        /** Seen as a dead letter only. */
+        /** Received only as a dead letter. */
         DEAD_LETTERED(true),
-        /** Not seen yet, and may still come. */
+        /** Not received yet, and possibly in flight. */
         ON_THE_WAY(false),
-        /** Not seen, or seen late, and so old that the topics may have dropped it, or its first record. */
+        /** Missing or late, but old enough that topic retention may have deleted its first record. */
         NOT_RETAINED(false),
-        /** Seen, and no row has its id: most often one that was cleaned up. */
+        /** Received without a matching row, usually because retention deleted the row. */
         UNKNOWN(false);
 
         private final boolean fault;
@@ -37,7 +37,7 @@ public record Finding(Kind kind, UUID id, @Nullable Position at, long times) {
             this.fault = fault;
         }
 
-        /** Whether the pipeline has done something wrong. */
+        /** Whether this indicates a delivery fault. */
         public boolean isFault() {
             return fault;
         }

@@ -11,16 +11,14 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Two lists held against each other: the events that writers know to be committed, and the events that a consumer saw.
+ * Compares the events that writers committed with those that a consumer received.
  *
- * <p>The writers' list is the judge, never the outbox table: a row that the database lost would be missing from both
- * the table and the topic. A writer raises a counter under the aggregate's row lock, which it holds until commit, so
- * that the counter's order is the commit order; the ledger takes that order as the truth.
+ * <p>Writers report their own commits, because a row that the database lost would be missing from both table and topic.
+ * Each writer increments a counter under the aggregate's row lock, which defines the expected order.
  *
- * <p>A consumer may be faster than the writer that waits for its commit to return, so the two lists may be filled in
- * any order. Sightings of ids on neither list belong to somebody else and are left out of the verdict.
+ * <p>A delivery can be recorded before its commit. Ids that no writer reported are ignored.
  *
- * <p>Thread-safe. Holds every event in memory, unless it is made by {@link #forgetting}.
+ * <p>Thread-safe. Keeps every event in memory, unless created by {@link #forgetting}.
  */
 public final class Ledger {
 
@@ -38,7 +36,7 @@ public final class Ledger {
     private long sightingCount;
     private long missing;
 
-    /** Forgets nothing. */
+    /** Creates a ledger that keeps every event. */
     public Ledger() {
         this(Long.MAX_VALUE);
     }
@@ -48,19 +46,18 @@ public final class Ledger {
     }
 
     /**
-     * A ledger for a run without an end. What was seen is judged, added up and forgotten when at least that many sightings
-     * have followed; events that were not seen stay. A repeat that comes later than that is taken for an event of others,
-     * and the order is not compared across that border.
+     * Creates a ledger for unbounded runs. A received event is evaluated and evicted after at least this many further
+     * deliveries; outstanding events are kept. Duplicates and reordering of evicted events are not detected.
      */
     public static Ledger forgetting(int sightings) {
         return new Ledger(sightings);
     }
 
     /**
-     * Notes an event whose transaction committed.
+     * Records an event whose transaction committed.
      *
-     * @param sequence the aggregate's counter, raised under its row lock
-     * @throws IllegalArgumentException when the id was noted before
+     * @param sequence the aggregate's counter, incremented under its row lock
+     * @throws IllegalArgumentException if the id was already recorded
      */
     public synchronized void committed(UUID id, Aggregate aggregate, long sequence) {
         if (entries.putIfAbsent(id, event(id, aggregate, sequence)) != null) {
@@ -71,27 +68,27 @@ public final class Ledger {
         }
     }
 
-    /** Notes an event whose transaction was rolled back: it must never be seen. */
+    /** Records an event whose transaction was rolled back, and which must not be delivered. */
     public synchronized void rolledBack(UUID id) {
         rolledBack.put(id, sightingCount);
     }
 
-    /** Notes that the event was seen in its topic; call it for each record, in the order of each partition. */
+    /** Records a delivery. Call it for each record, in partition order. */
     public synchronized void seen(UUID id) {
         sight(id, false);
     }
 
-    /** Notes that the event was seen as a dead letter. */
+    /** Records a delivery to the dead-letter topic. */
     public synchronized void seenAsDeadLetter(UUID id) {
         sight(id, true);
     }
 
-    /** Committed events that have not been seen so far. */
+    /** Returns the number of committed events not yet received. */
     public synchronized long outstanding() {
         return missing;
     }
 
-    /** The verdict on all that was noted until now. */
+    /** Evaluates everything recorded so far. */
     public synchronized Verdict verdict() {
         return forgotten.plus(judge(entries, rolledBack.keySet()));
     }

@@ -3,10 +3,10 @@ package io.outboxcdc.client.ledger;
 import java.util.Comparator;
 
 /**
- * Where an event was seen.
+ * The partition and offset of a record.
  *
- * @param lane a number that the caller gives to each partition of each topic; only positions in one lane have an order
- * @param offset rises within the lane
+ * @param lane a number that the caller assigns to each topic partition; order is defined only within one
+ * @param offset the offset in that partition
  */
 public record Position(int lane, long offset) implements Comparable<Position> {
 

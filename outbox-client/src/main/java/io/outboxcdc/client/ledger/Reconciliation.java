@@ -9,18 +9,16 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * A table's rows held against a consumer's records, when both are there to be read and may be more than memory holds.
- * The rules are those of the {@link Ledger}.
+ * Compares a table's rows with consumed records by the rules of {@link Ledger}, in bounded memory.
  *
- * <p>Rows and records are sorted by id in a folder and read side by side; what arrived is sorted once more, by aggregate
- * and position, and its order judged. Memory holds a fixed number of events, whatever their number and however they are
- * spread over aggregates; the folder takes up to 200 bytes for each event.
+ * <p>It sorts on disk: by id to match rows and records, then by aggregate and position to check order. That takes up to
+ * 200 bytes of disk per event.
  *
- * <p>Not thread-safe. Methods throw {@link UncheckedIOException} when the folder cannot take the data.
+ * <p>Not thread-safe. Methods throw {@link UncheckedIOException} if the sort files cannot be written.
  */
 public final class Reconciliation implements AutoCloseable {
 
-    /** Fifteen megabytes or so. */
+    /** The recommended buffer size, which takes about 15 MB. */
     public static final int EVENTS_IN_MEMORY = 100_000;
 
     private final Path folder;
@@ -30,12 +28,10 @@ public final class Reconciliation implements AutoCloseable {
     private final SpillingSort<Sighting> replays;
 
     /**
-     * Nothing noted yet.
+     * Creates an empty reconciliation.
      *
-     * @param folder where to sort; what is written there has no name, holds ids and positions only, and ends with the
-     *     process
-     * @param eventsInMemory how many rows, and as many records, are held in memory; {@link #EVENTS_IN_MEMORY} unless
-     *     there is a reason
+     * @param folder for temporary sort files, which hold only ids and positions and do not outlive the process
+     * @param eventsInMemory the number of rows, and of records, to buffer; usually {@link #EVENTS_IN_MEMORY}
      */
     public Reconciliation(Path folder, int eventsInMemory) {
         this.folder = folder;
@@ -46,11 +42,11 @@ public final class Reconciliation implements AutoCloseable {
     }
 
     /**
-     * Notes a row.
+     * Records a row.
      *
-     * @param createdAtMicros its time, in microseconds since 1970, as {@link Settlement} compares it
-     * @param retained whether the topics still have the records of a row as old as this
-     * @param sequence its place in its aggregate; null when that is not known, and its order is not to be judged
+     * @param createdAtMicros its creation time in epoch microseconds, for comparison with the {@link Settlement}
+     * @param retained whether the row is within the topics' retention
+     * @param sequence its position in its aggregate, or null to skip the order check
      */
     public void committed(
             UUID id, Aggregate aggregate, long createdAtMicros, boolean retained, @Nullable Sequence sequence) {
@@ -58,30 +54,30 @@ public final class Reconciliation implements AutoCloseable {
     }
 
     /**
-     * Notes a row that was not asked for, such as one outside a span of time. It is not counted, and may be missing or
-     * repeated; it is out of order only behind a row that was asked for, as those are behind it.
+     * Records a row outside the selection, such as one before a time range. It is not counted and may be missing or
+     * duplicated. Its order is checked only against selected rows.
      *
-     * @param retained as of {@link #committed}
-     * @param sequence as of {@link #committed}
+     * @param retained as for {@link #committed}
+     * @param sequence as for {@link #committed}
      */
     public void neighbour(UUID id, Aggregate aggregate, boolean retained, @Nullable Sequence sequence) {
         rows.add(new CommittedEvent(id, AggregateKey.of(aggregate), 0, retained, sequence, false));
     }
 
-    /** Notes a record, in any order. */
+    /** Records a delivery. Calls can come in any order. */
     public void seen(Sighting sighting) {
         sightings.add(sighting);
     }
 
-    /** Notes a deliberate replay. It counts as a delivery but never as a duplicate, and its event's order is not evaluated. */
+    /** Records a replay. It counts as a delivery but never as a duplicate, and its event's order is not checked. */
     public void replayed(Sighting sighting) {
         replays.add(sighting);
     }
 
     /**
-     * Judges all that was noted until now; may be called again, after more was noted.
+     * Evaluates everything recorded so far. Can be called repeatedly.
      *
-     * @param findings gets each finding, those of the order last, otherwise by id
+     * @param findings receives the findings by id, followed by those about order
      */
     public Tally judge(Settlement settlement, Consumer<Finding> findings) {
         try (SpillingSort<Arrival> arrivals =

@@ -3,11 +3,10 @@ package io.outboxcdc.client.ledger;
 import java.util.Comparator;
 
 /**
- * The place of an event among those of its aggregate, as the database committed them. Two events with equal sequences
- * are not ordered against each other.
+ * An event's position in the commit order of its aggregate. Events with equal sequences have no defined order.
  *
- * @param major a counter that the writer raised under the aggregate's row lock, or a commit time in microseconds
- * @param minor the place within one transaction; 0 where the major number tells all
+ * @param major a counter incremented under the aggregate's row lock, or a commit time in microseconds
+ * @param minor the position within the transaction, or 0 if {@code major} is unique
  */
 public record Sequence(long major, long minor) implements Comparable<Sequence> {
 

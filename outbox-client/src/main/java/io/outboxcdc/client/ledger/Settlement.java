@@ -1,14 +1,14 @@
 package io.outboxcdc.client.ledger;
 
 /**
- * What may be concluded from not having seen an event, or a row. Times are microseconds since 1970.
+ * How complete the inputs of a {@link Reconciliation} are.
  *
- * @param settledUntilMicros rows created up to this would have been seen, had they been sent
- * @param everyRow whether all rows of the table were noted, so that a record without a row is one whose row is gone
+ * @param settledUntilMicros a row created up to this time, in epoch microseconds, should have been received
+ * @param everyRow whether the whole table was read, so that a record without a row means that the row was deleted
  */
 public record Settlement(long settledUntilMicros, boolean everyRow) {
 
-    /** Nothing was dropped, and nothing can still come. */
+    /** All rows were read, and no more records can arrive. */
     public static final Settlement FINAL = new Settlement(Long.MAX_VALUE, true);
 
     /** The meaning of a row that was not seen. */

@@ -4,12 +4,12 @@ import java.util.Comparator;
 import java.util.UUID;
 
 /**
- * A record that was read.
+ * A consumed record.
  *
- * @param id the event's id
- * @param position where it was read
- * @param deadLetter whether it was read from the dead-letter topic
- * @param later whether it may have been committed after the rows were read, so that no row of it says nothing
+ * @param id the event id
+ * @param position its partition and offset
+ * @param deadLetter whether it came from the dead-letter topic
+ * @param later whether it may have committed after the table was read, which would explain a missing row
  */
 public record Sighting(UUID id, Position position, boolean deadLetter, boolean later) {
 

@@ -3,15 +3,15 @@ package io.outboxcdc.client.ledger;
 import java.util.Map;
 
 /**
- * What a judge counted.
+ * The result of a {@link Reconciliation}.
  *
- * @param committed rows that were judged
- * @param found rows or records by kind of finding; a kind that is not there was not found
- * @param sentAgain events seen as a dead letter and in their topic; not a fault where dead letters are sent again
- * @param withoutSequence events whose order was not judged, since the database's order of them is not known
- * @param tied events with the same sequence as the highest before them in their aggregate and lane
- * @param ordered events with another sequence than that one: those of which the order says something
- * @param spreadAggregates aggregates with events in several lanes, between which no order is judged
+ * @param committed rows that were evaluated
+ * @param found the number of rows or records for each kind of finding that occurred
+ * @param sentAgain events received both as a dead letter and in their topic, as after a redrive
+ * @param withoutSequence events whose order was not checked because their commit order is unknown
+ * @param tied events whose sequence equals the highest earlier one of their aggregate and partition
+ * @param ordered events with a different sequence, whose order could be checked
+ * @param spreadAggregates aggregates with events in several partitions; order is not checked across partitions
  */
 public record Tally(
         long committed,
@@ -22,12 +22,12 @@ public record Tally(
         long ordered,
         long spreadAggregates) {
 
-    /** A copy of the counts. */
+    /** Copies the counts. */
     public Tally {
         found = Map.copyOf(found);
     }
 
-    /** How many rows or records were found to be of this kind. */
+    /** Returns the number of rows or records with this kind of finding. */
     public long count(Finding.Kind kind) {
         return found.getOrDefault(kind, 0L);
     }

@@ -1,14 +1,14 @@
 package io.outboxcdc.client.ledger;
 
 /**
- * What a {@link Ledger} found. All numbers count events.
+ * The result of a {@link Ledger}, as numbers of events.
  *
  * @param committed events whose transaction committed
- * @param lost committed events that were never seen
- * @param duplicated sightings of a committed event beyond its first
- * @param outOfOrder first sightings that came after a later event of the same aggregate
- * @param deadLettered committed events that arrived as dead letters; not lost, but not where consumers look
- * @param phantoms events that were seen although their transaction was rolled back
+ * @param lost committed events that were not received
+ * @param duplicated deliveries of a committed event after its first
+ * @param outOfOrder events first received after a later event of the same aggregate
+ * @param deadLettered committed events received as dead letters
+ * @param phantoms events received although their transaction was rolled back
  */
 public record Verdict(long committed, long lost, long duplicated, long outOfOrder, long deadLettered, long phantoms) {
 

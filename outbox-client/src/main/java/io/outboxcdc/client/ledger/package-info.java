@@ -1,7 +1,7 @@
 /**
- * Proof of delivery: what was committed, held against what a consumer saw. A {@link io.outboxcdc.client.ledger.Ledger} is
- * kept in memory while writers and consumers run; a {@link io.outboxcdc.client.ledger.Reconciliation} compares any number
- * of rows and records that are there already. Pure Java; knows neither Kafka nor JDBC.
+ * Verifies delivery by comparing committed events with consumed records. {@link io.outboxcdc.client.ledger.Ledger}
+ * works in memory while writers run; {@link io.outboxcdc.client.ledger.Reconciliation} compares existing data of any
+ * size. Neither depends on Kafka or JDBC.
  */
 @NullMarked
 package io.outboxcdc.client.ledger;

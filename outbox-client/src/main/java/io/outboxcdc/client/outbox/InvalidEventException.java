@@ -3,8 +3,8 @@ package io.outboxcdc.client.outbox;
 import java.util.List;
 
 /**
- * Events could not be published as they are, so none of them was written; the transaction is as it was. The message says
- * for each what was found and what is accepted, never a payload.
+ * At least one event is invalid. None was written, and the transaction remains usable. The message lists every problem
+ * and contains no payload.
  */
 public final class InvalidEventException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
@@ -16,7 +16,7 @@ public final class InvalidEventException extends IllegalArgumentException {
         this.problems = List.copyOf(problems);
     }
 
-    /** A sentence for each problem. */
+    /** Returns one message per problem. */
     public List<String> problems() {
         return problems;
     }

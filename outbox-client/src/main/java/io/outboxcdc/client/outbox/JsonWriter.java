@@ -1,9 +1,6 @@
 package io.outboxcdc.client.outbox;
 
-/**
- * Turns a payload object into JSON, with whatever library the application has: {@code mapper::writeValueAsString},
- * {@code gson::toJson}.
- */
+/** Serializes a payload as JSON, for example {@code mapper::writeValueAsString} or {@code gson::toJson}. */
 @FunctionalInterface
 public interface JsonWriter {
 

@@ -12,11 +12,10 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * The outbox as the application sees it: an event is appended in the transaction of the change that it describes. Either
- * both are committed or neither, whatever fails; the pipeline does the rest.
+ * Writes events in the caller's transaction, so they are published if and only if the business change commits.
  *
- * <p>A batch is one JDBC batch, which {@code reWriteBatchedInserts=true} of the PostgreSQL driver makes one statement.
- * The role needs INSERT on the table and nothing else. Thread-safe; a connection serves one thread at a time.
+ * <p>A list of events is one JDBC batch, which the driver's {@code reWriteBatchedInserts=true} speeds up. The role
+ * needs only INSERT on the table. Thread-safe, with one connection per thread.
  */
 public final class Outbox {
 
@@ -38,35 +37,35 @@ public final class Outbox {
                 + " (id, aggregate_type, aggregate_id, event_type, payload, headers) VALUES (?, ?, ?, ?, ?, ?)";
     }
 
-    /** The table {@code public.outbox}, JSON by Jackson and the trace of OpenTelemetry, each if it is there. */
+    /** Creates a writer for {@code public.outbox} that uses Jackson and OpenTelemetry if they are on the class path. */
     public static Outbox create() {
         return builder().build();
     }
 
-    /** For what {@link #create()} does not say. */
+    /** Returns a builder, for settings other than those of {@link #create()}. */
     public static OutboxBuilder builder() {
         return new OutboxBuilder();
     }
 
     /**
-     * Appends an event to the transaction of the caller.
+     * Appends an event in the caller's transaction.
      *
-     * @return the event's id
-     * @throws InvalidEventException when it could not be published; nothing was sent to the database
-     * @throws IllegalStateException when the connection is in auto-commit mode
-     * @throws OutboxWriteException when the database refuses it; the transaction has to be rolled back
+     * @return the event id
+     * @throws InvalidEventException if the event is invalid; the transaction remains usable
+     * @throws IllegalStateException if the connection is in auto-commit mode
+     * @throws OutboxWriteException if the database rejects the write; roll back the transaction
      */
     public UUID append(Connection connection, OutboxEvent event) throws SQLException {
         return append(connection, List.of(event)).get(0);
     }
 
     /**
-     * Appends events in their order; all of them or, when one cannot be published, none.
+     * Appends events in order. If one is invalid, none is written.
      *
      * @return the ids, in the order of the events
-     * @throws InvalidEventException as above, with the problems of all events
-     * @throws IllegalStateException as above
-     * @throws OutboxWriteException as above
+     * @throws InvalidEventException listing the problems of all events
+     * @throws IllegalStateException if the connection is in auto-commit mode
+     * @throws OutboxWriteException if the database rejects the write; roll back the transaction
      */
     public List<UUID> append(Connection connection, List<OutboxEvent> events) throws SQLException {
         if (connection.getAutoCommit()) {

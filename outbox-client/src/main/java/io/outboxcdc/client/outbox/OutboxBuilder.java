@@ -45,29 +45,29 @@ public final class OutboxBuilder {
         return this;
     }
 
-    /** Where ids come from that an event does not bring along; UUIDv7 (RFC 9562), rising within a process, if not said. */
+    /** Generates ids for events that have none; the default is UUIDv7, increasing within a process. */
     public OutboxBuilder ids(Supplier<UUID> generator) {
         ids = generator;
         return this;
     }
 
-    /** Where the current trace is; {@link TraceContext#detect()} if not said. */
+    /** The source of trace headers; the default is {@link TraceContext#detect()}. */
     public OutboxBuilder traceContext(TraceContext context) {
         trace = context;
         return this;
     }
 
-    /** Who writes payload objects as JSON; Jackson, if it is there and nothing is said. */
+    /** Serializes payload objects; the default is Jackson, if it is on the class path. */
     public OutboxBuilder json(JsonWriter writer) {
         json = writer;
         return this;
     }
 
     /**
-     * How large a record may be, in bytes of key, value and headers; the router's {@code max.record.bytes}, 1,000,000, if
-     * not said. What is checked is an estimate within a few bytes, since {@code jsonb} writes numbers and escapes anew.
+     * The maximum size of key, value and headers; the default is 1,000,000 bytes. Match the router's {@code
+     * max.record.bytes}. The check is an estimate, because {@code jsonb} normalizes numbers and escapes.
      *
-     * @throws IllegalArgumentException when it is not positive
+     * @throws IllegalArgumentException if it is not positive
      */
     public OutboxBuilder maxRecordBytes(int bytes) {
         if (bytes <= 0) {
@@ -77,7 +77,7 @@ public final class OutboxBuilder {
         return this;
     }
 
-    /** The outbox as described. */
+    /** Builds the writer. */
     public Outbox build() {
         EventRows rows = new EventRows(
                 ids == null ? Generators.timeBasedEpochGenerator()::generate : ids,

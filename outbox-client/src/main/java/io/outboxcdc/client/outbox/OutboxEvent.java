@@ -8,18 +8,18 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * An event to be appended. Immutable; what is wrong with it, a null too, shows when it is appended, all at once.
+ * An immutable event. It is validated, also for nulls, when it is appended.
  *
  * <pre>{@code
  * OutboxEvent.of("order", "42").withEventType("OrderPlaced").withPayload(order).withHeader("tenant", "acme")
  * }</pre>
  *
- * @param id what consumers drop repeats by; a new UUIDv7 when empty
- * @param aggregateType becomes the topic {@code outbox.event.<aggregateType>}
- * @param aggregateId becomes the key, within which events keep their order
- * @param eventType becomes the header {@code eventType}
- * @param payload becomes the value
- * @param headers become Kafka headers; values are text, numbers or booleans
+ * @param id the id on which consumers deduplicate; generated if empty
+ * @param aggregateType selects the topic, {@code outbox.event.<aggregateType>}
+ * @param aggregateId the record key, within which events keep their order
+ * @param eventType the {@code eventType} header
+ * @param payload the record value
+ * @param headers Kafka headers, whose values are text, numbers or booleans
  */
 public record OutboxEvent(
         Optional<UUID> id,
@@ -43,8 +43,8 @@ public record OutboxEvent(
     }
 
     /**
-     * A copy with an id of the application's own, for example when an earlier event is written again. A plain outbox refuses
-     * an id that it has; a partitioned one takes it again, and the consumer's inbox drops the second event.
+     * A copy with this id, for example to retry a transaction. An unpartitioned outbox rejects a duplicate id. A
+     * partitioned one accepts it, and the consumer's inbox skips the second event.
      */
     public OutboxEvent withId(UUID newId) {
         return new OutboxEvent(
@@ -62,12 +62,12 @@ public record OutboxEvent(
         return new OutboxEvent(id, aggregateType, aggregateId, Optional.of(type), payload, headers);
     }
 
-    /** A copy with an object as payload, which becomes JSON when the event is appended. Null is refused then. */
+    /** A copy whose payload is this object, serialized as JSON when appended. It must not be null. */
     public OutboxEvent withPayload(Object object) {
         return with(new Payload.Value(object));
     }
 
-    /** A copy with ready-made text as payload, mostly JSON. */
+    /** A copy whose payload is serialized text, usually JSON. */
     public OutboxEvent withPayloadText(String text) {
         return with(new Payload.Text(text));
     }
@@ -92,7 +92,7 @@ public record OutboxEvent(
         return new OutboxEvent(id, aggregateType, aggregateId, eventType, newPayload, headers);
     }
 
-    /** Without payload and header values: an event must not get into a log by way of its name. */
+    /** Omits payload and headers, so it is safe to log. */
     @Override
     public String toString() {
         return "OutboxEvent[id=" + id.map(UUID::toString).orElse("new") + ", aggregateType=" + aggregateType

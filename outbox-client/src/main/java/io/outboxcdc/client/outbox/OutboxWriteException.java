@@ -7,10 +7,9 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The database refused the events. SQLSTATE and error code are the database's, so retries and translators work as ever.
+ * The database rejected the events. SQLSTATE and error code are preserved for retry logic and exception translators.
  *
- * <p>The driver's own exception is left behind on purpose: it quotes the row, in a batch the whole statement, and a
- * payload must not get into a log.
+ * <p>The driver's exception is not attached, because it quotes payloads.
  */
 public final class OutboxWriteException extends SQLException {
     private static final long serialVersionUID = 1L;

@@ -1,9 +1,9 @@
 package io.outboxcdc.client.outbox;
 
-/** What an event says, as the application has it. The kind must fit the type of the column {@code payload}. */
+/** The body of an event. Its kind must match the type of the {@code payload} column. */
 public sealed interface Payload {
 
-    /** No payload: SQL NULL, a tombstone. Only an outbox with {@code outbox.allow_null_payload = on} takes it. */
+    /** SQL NULL, published as a tombstone. Requires {@code outbox.allow_null_payload = on}. */
     Payload NONE = new None();
 
     /**
@@ -13,10 +13,10 @@ public sealed interface Payload {
      */
     record Value(Object object) implements Payload {}
 
-    /** Ready-made text: JSON for a column of type {@code jsonb} or {@code json}, anything for {@code text}. */
+    /** Serialized text: JSON for a {@code jsonb} or {@code json} column, anything for {@code text}. */
     record Text(String text) implements Payload {}
 
-    /** For a column of bytes. Not copied, so do not change the array before it is appended. */
+    /** Bytes for a {@code bytea} column. The array is not copied, so do not modify it before it is appended. */
     @SuppressWarnings("ArrayRecordComponent") // a value that is handed on, never compared
     record Bytes(byte[] bytes) implements Payload {}
 

@@ -3,19 +3,16 @@ package io.outboxcdc.client.outbox;
 import java.util.Map;
 
 /**
- * The trace that the caller is in, so that consumers go on with it. Called once for each event that has no
- * {@code traceparent} of its own, on the thread that appends it.
+ * Propagates the current trace to consumers. Called on the appending thread, once for each event that has no {@code
+ * traceparent} header.
  */
 @FunctionalInterface
 public interface TraceContext {
 
-    /** No trace. */
+    /** Propagates nothing. */
     TraceContext NONE = Map::of;
 
-    /**
-     * The headers {@code traceparent}, {@code tracestate} and {@code baggage} of the current trace, as far as there are
-     * any (w3.org/TR/trace-context, w3.org/TR/baggage).
-     */
+    /** Returns the W3C headers {@code traceparent}, {@code tracestate} and {@code baggage}, where present. */
     Map<String, String> headers();
 
     /** The current context of OpenTelemetry when its API is on the class path, else {@link #NONE}. */

@@ -1,6 +1,6 @@
 /**
- * Writing events: one INSERT in the transaction that makes them true. Needs the JDK and java-uuid-generator only; Jackson
- * and the OpenTelemetry API are used when the application has them.
+ * Writes events in the business transaction. Needs only the JDK and java-uuid-generator, and uses Jackson and the
+ * OpenTelemetry API if they are on the class path.
  */
 @NullMarked
 package io.outboxcdc.client.outbox;

@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Rounds of upkeep of the outbox in one database. A round is to be run every minute or so, and by one at a time: a second one
- * that runs at the same moment does nothing and says so.
+ * Maintains the partitions and retention of an outbox. Run it about once a minute. A concurrent run does nothing and
+ * reports that.
  *
- * <p>No writer waits for it, unless the outbox has a DEFAULT partition: then a partition is detached under a lock that
- * writers queue behind, for {@code lock_timeout_ms} of {@code outbox_upkeep} at most.
+ * <p>It blocks writers only if the outbox has a DEFAULT partition. Detaching then delays them for at most {@code
+ * outbox_upkeep.lock_timeout_ms}.
  *
  * <p>Not thread-safe.
  */
@@ -44,13 +44,13 @@ public final class OutboxUpkeep {
     }
 
     /**
-     * Runs one round.
+     * Runs maintenance once.
      *
-     * @param connection in auto-commit mode, as a member of {@code outbox_owner}; directly to the server, since a lock of the
-     *     session guards the round
-     * @return what was done, in order; empty when nothing was due
-     * @throws IllegalArgumentException when the connection is not in auto-commit mode
-     * @throws SQLException when the database refuses; what was done before stays done
+     * @param connection in auto-commit mode, as a member of {@code outbox_owner}; it must bypass any pooler, because
+     *     the run holds a session lock
+     * @return the actions in order; empty if nothing was due
+     * @throws IllegalArgumentException if the connection is not in auto-commit mode
+     * @throws SQLException if an action fails; earlier actions stay committed
      */
     public static List<UpkeepStep> round(Connection connection) throws SQLException, InterruptedException {
         return round(connection, TableName.OUTBOX);

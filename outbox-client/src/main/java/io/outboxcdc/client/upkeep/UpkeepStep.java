@@ -3,24 +3,24 @@ package io.outboxcdc.client.upkeep;
 import java.util.Locale;
 
 /**
- * One thing that a round of upkeep did, or had to leave.
+ * An action that a maintenance run performed or postponed.
  *
  * @param object the partition, or {@code outbox}
- * @param detail the range, the position in the WAL, the number of rows, or why it was kept
+ * @param detail the range, the WAL position, the number of rows, or the reason for postponing
  */
 public record UpkeepStep(Kind kind, String object, String detail) {
 
-    /** What was done. */
+    /** The action. */
     public enum Kind {
-        /** A partition was made ahead of time. */
+        /** A future partition was created. */
         MADE,
-        /** Old rows of a plain outbox were deleted. */
+        /** Expired rows of an unpartitioned outbox were deleted. */
         DELETED,
-        /** A partition was detached and its end in the WAL noted. */
+        /** A partition was detached, and its final WAL position recorded. */
         SEALED,
-        /** A sealed partition was dropped: all slots had confirmed past its end. */
+        /** A sealed partition was dropped after all slots confirmed its final position. */
         DROPPED,
-        /** Something is old enough to go and must or could not: the detail says why. The next round tries again. */
+        /** Expired data was kept, for the reason in the detail. The next run retries. */
         KEPT
     }
 
