@@ -120,7 +120,11 @@ class ModuleArrowsTest {
                 .resideInAPackage("io.outboxcdc.client.upkeep..")
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
-                        "io.outboxcdc.client.upkeep..", "io.outboxcdc.sql..", "java..", "org.jspecify.annotations.."))
+                        "io.outboxcdc.client.upkeep..",
+                        "io.outboxcdc.client.internal..",
+                        "io.outboxcdc.sql..",
+                        "java..",
+                        "org.jspecify.annotations.."))
                 .because("an application and the command line run it");
 
         rule.check(OURS);
@@ -134,6 +138,7 @@ class ModuleArrowsTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                         "io.outboxcdc.client.inbox..",
+                        "io.outboxcdc.client.internal..",
                         "io.outboxcdc.sql..",
                         "java..",
                         "javax.sql..",

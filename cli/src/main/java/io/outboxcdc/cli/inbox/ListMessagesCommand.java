@@ -32,7 +32,8 @@ final class ListMessagesCommand extends MessageCommand {
 
     @Option(
             names = "--errors",
-            description = "Show the full error, which can quote a payload. By default, only its class is shown.")
+            description =
+                    "Show exception messages, which can quote a payload. By default, each cause has only its class and top frame, or all frames if you pass ids.")
     private boolean errors;
 
     record Message(
@@ -44,10 +45,20 @@ final class ListMessagesCommand extends MessageCommand {
             String stored,
             int attempts,
             long blocks,
-            String error) {
+            String error,
+            List<String> trace) {
         String line() {
             return "%s  %s  %s  %s  %s %s  attempts %s  blocks %s  %s"
-                    .formatted(stored, consumer, id, state, topic, position, attempts, blocks, error);
+                    .formatted(
+                            stored,
+                            consumer,
+                            id,
+                            state,
+                            topic,
+                            position,
+                            attempts,
+                            blocks,
+                            error.lines().findFirst().orElse(""));
         }
     }
 
@@ -57,11 +68,21 @@ final class ListMessagesCommand extends MessageCommand {
         List<Message> listed =
                 new Queries(connection).list(LIST.formatted(messages, condition), this::message, limit.value());
         output.put("messages", listed);
-        limit.print(output, listed.stream().map(Message::line).toList(), total);
+        if (!output.isJson()) {
+            listed.forEach(this::print);
+        }
+        limit.print(output, List.of(), total - listed.size());
         return total == 0 ? output.finish("clean", 0) : output.finish("unresolved", 3);
     }
 
+    private void print(Message message) {
+        output.say(message.line());
+        List<String> trace = errors || !ids.isEmpty() ? message.trace() : StoredError.abridge(message.trace());
+        trace.forEach(line -> output.say("  " + line));
+    }
+
     private Message message(ResultSet row) throws SQLException {
+        StoredError error = new StoredError(row.getString(9));
         return new Message(
                 row.getString(1),
                 row.getString(2),
@@ -71,6 +92,7 @@ final class ListMessagesCommand extends MessageCommand {
                 row.getTimestamp(6).toInstant().truncatedTo(ChronoUnit.SECONDS).toString(),
                 row.getInt(7),
                 row.getLong(8),
-                errors ? row.getString(9) : row.getString(9).split("[:\\s]", 2)[0]);
+                errors ? error.text() : error.exceptionClass(),
+                error.trace(errors));
     }
 }

@@ -122,7 +122,10 @@ class InboxListenerIT {
         send(List.of(parcel("a", "a1"), parcel("a", "a2"), parcel("a", "a3"), parcel("b", "b1")));
 
         awaitParcels("b1");
-        eventually(() -> assertThat(parkedErrors()).containsExactly("java.lang.IllegalStateException: attempt 2"));
+        eventually(() -> assertThat(parkedErrors())
+                .singleElement()
+                .asString()
+                .startsWith("java.lang.IllegalStateException: attempt 2\n"));
         eventually(() -> assertThat(List.of(gauge("parked"), gauge("waiting"))).containsExactly(1.0, 2.0));
         String id = database.queryForObject(
                 "SELECT message_id FROM shipping.seen_message WHERE attempts > 0", String.class);

@@ -43,7 +43,7 @@ class DatabaseEncodingIT extends ConsumerFixture {
             try (Statement query = western.createStatement();
                     ResultSet row = query.executeQuery("SELECT last_error FROM inbox_message ORDER BY seq LIMIT 1")) {
                 row.next();
-                assertThat(row.getString(1)).endsWith("t\\u00e4glich 10 \\u20ac");
+                assertThat(row.getString(1)).contains("t\\u00e4glich 10 \\u20ac\n\tat ");
             }
         }
     }

@@ -113,7 +113,8 @@ class FailingMessagesIT extends ConsumerFixture {
             assertThat(consumer.counts().parked()).isEqualTo(2);
             assertThat(waiting.failed(10)).allSatisfy(failed -> {
                 assertThat(failed.attempts()).isEqualTo(3);
-                assertThat(failed.lastError()).hasValue("java.lang.IllegalStateException: never");
+                assertThat(failed.lastError().orElseThrow())
+                        .startsWith("java.lang.IllegalStateException: never\n\tat ");
                 assertThat(failed.message().valueText()).hasValue("2");
             });
             assertThat(stack.waiting(name)).hasSize(4);

@@ -71,6 +71,25 @@ class InboxCommandsIT extends EachPostgresVersion {
     }
 
     @Test
+    void listShowsCausesAndFramesAndHidesTheirMessages() throws SQLException {
+        receive(Inbox.of("billing"), "a1", "b1");
+        // As older clients stored it.
+        database.run(
+                "UPDATE inbox_message SET last_error = E'a.Old: secret\\n  Detail: secret' WHERE message_id = 'b1'");
+
+        for (String command : List.of("list", "list a1 b1", "list --output=json")) {
+            assertThat(inbox(3, command))
+                    .containsSubsequence(
+                            "IllegalStateException", "InboxCommandsIT.java", "Caused by: java.io.IOException", "a.Old")
+                    .doesNotContain("secret");
+        }
+        assertThat(inbox(3, "list --limit=1")).contains("1 more").doesNotContain("InboxReceiver.receive");
+        assertThat(inbox(3, "list a1")).contains("InboxReceiver.receive");
+        assertThat(inbox(3, "list --errors"))
+                .contains("IOException: secret", "InboxReceiver.receive", "Detail: secret");
+    }
+
+    @Test
     void theMonitorAlertsOnAnyInboxUntilItsMessagesAreReleased(@TempDir Path folder) throws Exception {
         TableName table = TableName.parse("\"Mail In\"");
         try (Connection connection = source.getConnection()) {
@@ -108,7 +127,8 @@ class InboxCommandsIT extends EachPostgresVersion {
         InboxReceiver receiver =
                 InboxReceiver.of(source, inbox, RetryPolicy.forever().parkAfter(1), (connection, message) -> {
                     if (broken) {
-                        throw new IllegalStateException("secret");
+                        throw new IllegalStateException(
+                                "secret", new IOException("secret\n\tat a.secret(B.java:1)\nCaused by: a.secret"));
                     }
                     handled.add(message.id());
                 });

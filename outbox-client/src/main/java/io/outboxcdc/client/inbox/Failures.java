@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -12,7 +13,6 @@ import java.util.stream.Stream;
 final class Failures {
 
     private static final Logger LOG = System.getLogger("io.outboxcdc.client.inbox");
-    private static final int MOST_CHARACTERS = 1_000;
 
     /** Causes may form a circle, of which {@code printStackTrace} takes notice and {@code getCause} does not. */
     private static final int MOST_CAUSES = 100;
@@ -21,12 +21,6 @@ final class Failures {
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private Failures() {}
-
-    /** For {@code last_error}. */
-    static String text(Throwable reason) {
-        String text = words(reason).replace('\0', '\ufffd');
-        return text.length() <= MOST_CHARACTERS ? text : text.substring(0, MOST_CHARACTERS);
-    }
 
     /** What a failure says of itself, or its class when it fails at that too. */
     static String words(Throwable reason) {
@@ -54,12 +48,12 @@ final class Failures {
         LOG.log(
                 Level.WARNING,
                 "Consumer {0}: attempt {1} for message {2} at {3} failed with {4};"
-                        + " {5}. The error is in inbox_message.last_error.",
+                        + " {5}. See outboxctl inbox list --include-retrying --errors.",
                 consumer,
                 Integer.toString(attempt),
                 message.id(),
                 message.place(),
-                reason.getClass().getName(),
+                StackTraces.summary(reason),
                 consequence);
     }
 
@@ -92,6 +86,10 @@ final class Failures {
     }
 
     private static String firstLine(Exception e) {
-        return words(e).lines().findFirst().orElse("");
+        // A batch's own message quotes the statement with its values.
+        Exception reason = e instanceof BatchUpdateException batch && batch.getNextException() != null
+                ? batch.getNextException()
+                : e;
+        return words(reason).lines().findFirst().orElse("");
     }
 }

@@ -121,7 +121,7 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
     }
 
     private void consume(Partitions partitions, Intake intake, Workers workers) {
-        Backoff backoff = new Backoff();
+        ReconnectTimer backoff = new ReconnectTimer();
         Records reader = new Records(counters);
         while (stopping.getCount() > 0 && !intake.wasInterrupted()) {
             workers.requireAlive();

@@ -27,8 +27,8 @@ final class InboxProcessor {
     private final BooleanSupplier isBrokenOff;
     private final Outlet outlet;
     private final Counters counters;
-    private final Rota newLanes;
-    private final Rota failedLanes;
+    private final LaneScheduler newLanes;
+    private final LaneScheduler failedLanes;
 
     /** Those during which the database went away. */
     private final Queue<Search> searches = new ConcurrentLinkedQueue<>();
@@ -51,8 +51,8 @@ final class InboxProcessor {
         this.outlet = outlet;
         this.counters = counters;
         DueLanes due = new DueLanes(consumer, retry, store.table());
-        this.newLanes = new Rota(due::lockNew);
-        this.failedLanes = new Rota((connection, after, most) -> due.lockFailed(connection, most));
+        this.newLanes = new LaneScheduler(due::lockNew);
+        this.failedLanes = new LaneScheduler((connection, after, most) -> due.lockFailed(connection, most));
     }
 
     /** For handlers with transaction-scoped state, such as a JPA persistence context. Call it before the first round. */
@@ -113,15 +113,17 @@ final class InboxProcessor {
 
     private void note(Connection connection, StoredMessage stored, Throwable reason) throws SQLException {
         int attempts = stored.attempts() + 1;
-        counters.failed(retry, attempts);
-        Failures.log(consumer, stored.message(), attempts, reason, retry.consequence(attempts));
-        store.fail(connection, stored, Failures.text(reason));
+        if (store.fail(connection, stored, reason)) {
+            RetryPolicy policy = retry.forFailure(reason);
+            counters.failed(policy, attempts);
+            Failures.log(consumer, stored.message(), attempts, reason, policy.consequence(attempts));
+        }
     }
 
     /** @param tried is given the messages in the order in which they are worked on */
     private boolean workTogether(Search search, List<StoredMessage> tried) throws SQLException, HandlerFailure {
-        Rota lanes = search.lanes();
-        Rota.Turn turn = search.turn();
+        LaneScheduler lanes = search.lanes();
+        LaneScheduler.Turn turn = search.turn();
         Attempt attempt = new Attempt(handler, isBrokenOff);
         try (Transaction transaction = Transaction.begin(dataSource)) {
             Connection connection = transaction.connection();

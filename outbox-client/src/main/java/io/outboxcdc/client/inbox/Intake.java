@@ -33,6 +33,9 @@ final class Intake {
 
     private @Nullable Unnoted unnoted;
 
+    /** The id of the message during which {@link #takeOne} last lost its connection. */
+    private @Nullable String disconnected;
+
     /** The failure of a message with which the database went away: run again, it could bring the server down each time. */
     private record Unnoted(String messageId, HandlerFailure failure) {
 
@@ -79,13 +82,31 @@ final class Intake {
     /** As {@link #take}, but a failing handler is not run again to find out which message failed. */
     void takeOne(InboxMessage message) throws SQLException {
         try {
-            takeAlone(message);
+            takeReconnecting(message);
         } catch (SQLException e) {
             if (!StorableIds.isUntranslatable(e)) {
                 throw e;
             }
-            takeAlone(StorableIds.in(dataSource, List.of(message)).get(0));
+            takeReconnecting(StorableIds.in(dataSource, List.of(message)).get(0));
         }
+    }
+
+    /** The first lost connection counts as an outage. The second counts as an attempt, since the message may cause it. */
+    private void takeReconnecting(InboxMessage message) throws SQLException {
+        if (!message.id().equals(disconnected) && (unnoted == null || !unnoted.isOf(message))) {
+            try {
+                takeTogether(List.of(message));
+                return;
+            } catch (HandlerFailure failure) {
+                if (!failure.isSessionOver() || wasInterrupted()) {
+                    storeFailed(message, failure);
+                    return;
+                }
+                disconnected = message.id();
+                counters.databaseTroubles.increment();
+            }
+        }
+        takeAlone(message);
     }
 
     private boolean takeStorable(List<InboxMessage> messages) throws SQLException {
@@ -145,17 +166,24 @@ final class Intake {
 
     private void storeFailed(InboxMessage message, HandlerFailure failure) throws SQLException {
         unnoted = new Unnoted(message.id(), failure);
+        boolean claimed;
         try (Transaction transaction = Transaction.begin(dataSource)) {
-            if (inbox.claim(transaction.connection(), message.id())) {
-                store.storeFailed(transaction.connection(), message, Failures.text(failure.reason()));
-                counters.stored.increment();
+            claimed = inbox.claim(transaction.connection(), message.id());
+            if (claimed) {
+                store.storeFailed(transaction.connection(), message, failure.reason());
             }
             transaction.commit();
         }
         unnoted = null;
-        counters.failed(store.retry(), 1);
-        Failures.log(
-                inbox.consumer(), message, 1, failure.reason(), store.retry().consequence(1));
+        if (!claimed) {
+            // The commit succeeded after all, or another consumer took the message.
+            counters.repeats.increment();
+            return;
+        }
+        RetryPolicy policy = store.retry().forFailure(failure.reason());
+        counters.stored.increment();
+        counters.failed(policy, 1);
+        Failures.log(inbox.consumer(), message, 1, failure.reason(), policy.consequence(1));
     }
 
     private boolean takeTogether(List<InboxMessage> messages) throws SQLException, HandlerFailure {

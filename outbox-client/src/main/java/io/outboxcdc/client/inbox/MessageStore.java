@@ -91,7 +91,7 @@ final class MessageStore {
     void store(Connection connection, List<InboxMessage> messages) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(STORE))) {
             for (InboxMessage message : messages) {
-                bind(statement, message, 0);
+                bind(statement, message, 0, "waiting");
                 statement.addBatch();
             }
             statement.executeBatch();
@@ -99,14 +99,15 @@ final class MessageStore {
     }
 
     /** Puts a message whose first attempt has failed at the end of its lane, which is empty. */
-    void storeFailed(Connection connection, InboxMessage message, String error) throws SQLException {
+    void storeFailed(Connection connection, InboxMessage message, Throwable reason) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(STORE))) {
-            bind(statement, message, 1);
-            executeWith(error, 14, statement);
+            bind(statement, message, 1, state(1, reason));
+            executeWith(StackTraces.full(reason), 14, statement);
         }
     }
 
-    private void bind(PreparedStatement statement, InboxMessage message, int attempts) throws SQLException {
+    private void bind(PreparedStatement statement, InboxMessage message, int attempts, String state)
+            throws SQLException {
         Connection connection = statement.getConnection();
         statement.setString(1, consumer);
         statement.setString(2, message.id());
@@ -119,7 +120,7 @@ final class MessageStore {
         statement.setBytes(9, message.value());
         statement.setArray(10, StoredHeaders.names(connection, message.headers()));
         statement.setArray(11, StoredHeaders.values(connection, message.headers()));
-        statement.setString(12, state(attempts));
+        statement.setString(12, state);
         statement.setInt(13, attempts);
         statement.setString(14, null);
         statement.setLong(15, retry.delayMillis(attempts));
@@ -175,15 +176,15 @@ final class MessageStore {
         }
     }
 
-    /** Notes a failed attempt at a message; without effect when it is gone. */
-    void fail(Connection connection, StoredMessage stored, String error) throws SQLException {
+    /** Notes a failed attempt at a message; returns false if it is gone. */
+    boolean fail(Connection connection, StoredMessage stored, Throwable reason) throws SQLException {
         int attempts = stored.attempts() + 1;
         try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(FAIL))) {
-            statement.setString(1, state(attempts));
+            statement.setString(1, state(attempts, reason));
             statement.setInt(2, attempts);
             statement.setLong(4, retry.delayMillis(attempts));
             statement.setLong(5, stored.seq());
-            executeWith(error, 3, statement);
+            return executeWith(StackTraces.full(reason), 3, statement) > 0;
         }
     }
 
@@ -196,23 +197,23 @@ final class MessageStore {
     }
 
     /** Whatever a handler says of its failure must not keep that from being noted: then the message would come for ever. */
-    private static void executeWith(String error, int place, PreparedStatement statement) throws SQLException {
+    private static int executeWith(String error, int place, PreparedStatement statement) throws SQLException {
         Connection connection = statement.getConnection();
         Savepoint before = connection.setSavepoint();
         try {
             statement.setString(place, error);
-            statement.executeUpdate();
+            return statement.executeUpdate();
         } catch (SQLException e) {
             if (!StorableIds.isUntranslatable(e)) {
                 throw e;
             }
             connection.rollback(before);
             statement.setString(place, EscapedText.escape(error));
-            statement.executeUpdate();
+            return statement.executeUpdate();
         }
     }
 
-    private String state(int attempts) {
-        return retry.parks(attempts) ? "parked" : "waiting";
+    private String state(int attempts, Throwable reason) {
+        return retry.forFailure(reason).parks(attempts) ? "parked" : "waiting";
     }
 }

@@ -1,9 +1,10 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.client.internal.Backoff;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * When and how often a failed message is retried. Later messages with its key wait; other keys continue.
@@ -19,8 +20,6 @@ public record RetryPolicy(
 
     private static final RetryPolicy FOREVER =
             new RetryPolicy(Duration.ofSeconds(1), Duration.ofMinutes(5), OptionalInt.empty(), Optional.empty());
-
-    private static final int MOST_DOUBLINGS = 30;
 
     public RetryPolicy {
         if (firstDelay.toMillis() <= 0 || maxDelay.compareTo(firstDelay) < 0) {
@@ -56,6 +55,11 @@ public record RetryPolicy(
         return new RetryPolicy(firstDelay, maxDelay, OptionalInt.of(attempts), Optional.of(topic));
     }
 
+    /** The policy that applies to this failure. */
+    RetryPolicy forFailure(Throwable reason) {
+        return Failures.causes(reason).anyMatch(ParkMessageException.class::isInstance) ? parkAfter(1) : this;
+    }
+
     private boolean isOver(int attempts) {
         return maxAttempts.isPresent() && attempts >= maxAttempts.getAsInt();
     }
@@ -80,19 +84,20 @@ public record RetryPolicy(
                 : "its key is blocked until the retry, and other keys continue";
     }
 
-    /** At random, so that what failed together does not come back together. A dead letter has nothing to wait for. */
+    /** A dead letter has nothing to wait for. */
     long delayMillis(int attempts) {
         if (attempts == 0 || (maxAttempts.isPresent() && attempts == maxAttempts.getAsInt())) {
             return 0;
         }
-        int doublings = Math.min(attempts - 1, MOST_DOUBLINGS);
-        long delay = Math.min(maxDelay.toMillis(), firstDelay.toMillis() << doublings);
-        return delay + ThreadLocalRandom.current().nextLong(delay / 4 + 1);
+        return backoff().jitteredMillis(attempts);
     }
 
     /** No delay is longer: a message whose time is further away was put aside before a clock was set back. */
     long longestDelayMillis() {
-        long longest = maxDelay.toMillis();
-        return longest + longest / 4;
+        return backoff().maxJitteredMillis();
+    }
+
+    private Backoff backoff() {
+        return new Backoff(firstDelay.toMillis(), maxDelay.toMillis());
     }
 }

@@ -4,15 +4,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** One turn at the lanes of a rota, and within it the search for the message that spoils it. Serves one thread at a time. */
+/** One turn at the lanes of a scheduler, and within it the search for the message that spoils it. Serves one thread at a time. */
 final class Search {
 
-    private final Rota lanes;
-    private final Rota.Turn turn;
+    private final LaneScheduler lanes;
+    private final LaneScheduler.Turn turn;
     private long end = Long.MAX_VALUE;
     private @Nullable Blamed blamed;
 
-    Search(Rota lanes) {
+    Search(LaneScheduler lanes) {
         this.lanes = lanes;
         this.turn = lanes.next();
     }
@@ -20,11 +20,11 @@ final class Search {
     /** The message that has failed, and how. */
     record Blamed(StoredMessage message, Throwable reason) {}
 
-    Rota lanes() {
+    LaneScheduler lanes() {
         return lanes;
     }
 
-    Rota.Turn turn() {
+    LaneScheduler.Turn turn() {
         return turn;
     }
 

@@ -44,7 +44,7 @@ final class Workers implements AutoCloseable {
     }
 
     private void work() {
-        Backoff backoff = new Backoff();
+        ReconnectTimer backoff = new ReconnectTimer();
         try {
             while (!stopping) {
                 long pause = LOOK_MILLIS;

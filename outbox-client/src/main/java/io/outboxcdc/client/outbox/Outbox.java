@@ -8,6 +8,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
@@ -28,11 +29,13 @@ public final class Outbox {
     private final String table;
     private final String insert;
     private final EventRows rows;
+    private final boolean locking;
     private volatile @Nullable Boolean payloadIsBytes;
 
-    Outbox(String table, EventRows rows) {
+    Outbox(String table, EventRows rows, boolean locking) {
         this.table = table;
         this.rows = rows;
+        this.locking = locking;
         this.insert = "INSERT INTO " + table
                 + " (id, aggregate_type, aggregate_id, event_type, payload, headers) VALUES (?, ?, ?, ?, ?, ?)";
     }
@@ -45,6 +48,32 @@ public final class Outbox {
     /** Returns a builder, for settings other than those of {@link #create()}. */
     public static OutboxBuilder builder() {
         return new OutboxBuilder();
+    }
+
+    /**
+     * Returns a copy that {@linkplain #lock locks} each event's aggregate before inserting. An aggregate's events are then
+     * created in commit order, so a replay has the same order as live delivery. A batch locks in sorted order.
+     */
+    public Outbox withAggregateLocks() {
+        return new Outbox(table, rows, true);
+    }
+
+    /**
+     * Takes an advisory lock on an aggregate until the transaction ends, waiting for any other transaction that holds it.
+     * Each lock uses an entry of the server's shared lock table, which {@code max_locks_per_transaction} sizes.
+     *
+     * @throws IllegalStateException if the connection is in auto-commit mode
+     * @throws SQLException on a deadlock or {@code lock_timeout}; roll back and retry the transaction
+     */
+    public void lock(Connection connection, String aggregateType, String aggregateId) throws SQLException {
+        Objects.requireNonNull(aggregateType, "aggregateType");
+        Objects.requireNonNull(aggregateId, "aggregateId");
+        if (connection.getAutoCommit()) {
+            throw new IllegalStateException(
+                    "The connection is in auto-commit mode, so the lock would be released at once."
+                            + " Lock the aggregate in the transaction that changes it.");
+        }
+        AggregateLocks.acquire(connection, List.of(AggregateLocks.name(aggregateType, aggregateId)));
     }
 
     /**
@@ -80,6 +109,13 @@ public final class Outbox {
             return ids;
         }
         try (PreparedStatement statement = connection.prepareStatement(insert)) {
+            if (locking) {
+                AggregateLocks.acquire(
+                        connection,
+                        checked.stream()
+                                .map(row -> AggregateLocks.name(row.aggregateType(), row.aggregateId()))
+                                .toList());
+            }
             write(statement, checked);
         } catch (SQLException e) {
             payloadIsBytes = null;

@@ -84,7 +84,7 @@ public final class OutboxBuilder {
                 trace == null ? TraceContext.detect() : trace,
                 json == null ? defaultJson() : json,
                 new EventChecks(maxRecordBytes));
-        return new Outbox(table, rows);
+        return new Outbox(table, rows, false);
     }
 
     private static JsonWriter defaultJson() {

@@ -27,8 +27,16 @@ public final class OutboxWriteException extends SQLException {
         String more = ids.size() > IDS_NAMED ? " and " + (ids.size() - IDS_NAMED) + " more" : "";
         return new OutboxWriteException(
                 "The insert into " + table + " failed for events " + named + more + ": " + firstLine(server) + " ["
-                        + server.getSQLState() + "]",
+                        + server.getSQLState() + "]" + remedy(server),
                 server);
+    }
+
+    private static String remedy(SQLException server) {
+        // The server's hint names the setting in every language.
+        return "53200".equals(server.getSQLState())
+                        && String.valueOf(server.getMessage()).contains("max_locks_per_transaction")
+                ? ". Lock fewer aggregates per transaction, or raise max_locks_per_transaction."
+                : "";
     }
 
     /** The lines after the first are detail and context, which quote values. */

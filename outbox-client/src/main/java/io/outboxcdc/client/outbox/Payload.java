@@ -16,7 +16,7 @@ public sealed interface Payload {
     /** Serialized text: JSON for a {@code jsonb} or {@code json} column, anything for {@code text}. */
     record Text(String text) implements Payload {}
 
-    /** Bytes for a {@code bytea} column. The array is not copied, so do not modify it before it is appended. */
+    /** Bytes for a binary column. The array is not copied, so do not modify it before it is appended. */
     @SuppressWarnings("ArrayRecordComponent") // a value that is handed on, never compared
     record Bytes(byte[] bytes) implements Payload {}
 

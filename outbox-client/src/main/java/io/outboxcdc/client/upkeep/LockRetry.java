@@ -1,5 +1,7 @@
 package io.outboxcdc.client.upkeep;
 
+import io.outboxcdc.client.internal.Backoff;
+
 import java.sql.SQLException;
 
 /** Tries again what gave up waiting for a lock, so that nobody has to wait long behind it. */
@@ -9,7 +11,7 @@ final class LockRetry {
     private static final String LOCK_NOT_AVAILABLE = "55P03";
 
     private static final int ATTEMPTS = 10;
-    private static final long PAUSE_MILLIS = 100;
+    private static final Backoff BACKOFF = new Backoff(100, 650);
 
     /** One transaction, which leaves no lock behind when it fails. */
     interface Attempt<T> {
@@ -28,7 +30,7 @@ final class LockRetry {
                     throw e;
                 }
             }
-            Thread.sleep(PAUSE_MILLIS * made);
+            Thread.sleep(BACKOFF.delayMillis(made));
         }
     }
 

@@ -16,7 +16,7 @@ class SearchTest {
     private final HandlerFailure atCommit = new HandlerFailure(new IllegalStateException("late"), true, false);
     private final HandlerFailure sessionOver = new HandlerFailure(new IllegalStateException("gone"), false, true);
 
-    private final Search search = new Search(new Rota((connection, after, most) -> List.of()));
+    private final Search search = new Search(new LaneScheduler((connection, after, most) -> List.of()));
 
     @Test
     void whatCameBeforeTheMessageThatThrewIsDoneFirst() {

@@ -13,11 +13,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class RotaTest {
+class LaneSchedulerTest {
 
     private static final Connection NO_DATABASE = (Connection) Proxy.newProxyInstance(
-            RotaTest.class.getClassLoader(), new Class<?>[] {Connection.class}, (connection, method, arguments) -> {
-                throw new AssertionError(method + " is not for a rota to call");
+            LaneSchedulerTest.class.getClassLoader(),
+            new Class<?>[] {Connection.class},
+            (connection, method, arguments) -> {
+                throw new AssertionError(method + " is not for a scheduler to call");
             });
 
     private final AtomicLong nanos = new AtomicLong();
@@ -26,30 +28,31 @@ class RotaTest {
     /** As with 100,000 keys that wait for their next attempt: else those that are due would wait for such looks. */
     @Test
     void afterALongLookThatFoundNothingThereIsNoneForALongerTime() throws SQLException {
-        Rota rota = rota(Duration.ofSeconds(2), List.of());
+        LaneScheduler scheduler = scheduler(Duration.ofSeconds(2), List.of());
 
-        look(rota);
-        look(rota);
+        look(scheduler);
+        look(scheduler);
         assertThat(looks).hasValue(1);
 
         nanos.addAndGet(Duration.ofSeconds(8).toNanos());
-        look(rota);
+        look(scheduler);
         assertThat(looks).hasValue(2);
     }
 
     @Test
     void whatIsNewIsFoundByTheNextLookWhenLooksAreShortOrFindSomething() throws SQLException {
-        for (Rota rota :
-                List.of(rota(Duration.ofMillis(2), List.of()), rota(Duration.ofSeconds(2), List.of(new UUID(1, 1))))) {
+        for (LaneScheduler scheduler : List.of(
+                scheduler(Duration.ofMillis(2), List.of()),
+                scheduler(Duration.ofSeconds(2), List.of(new UUID(1, 1))))) {
             looks.set(0);
-            look(rota);
-            look(rota);
+            look(scheduler);
+            look(scheduler);
             assertThat(looks).hasValue(2);
         }
     }
 
-    private Rota rota(Duration look, List<UUID> found) {
-        return new Rota(
+    private LaneScheduler scheduler(Duration look, List<UUID> found) {
+        return new LaneScheduler(
                 (connection, after, most) -> {
                     looks.incrementAndGet();
                     nanos.addAndGet(look.toNanos());
@@ -58,7 +61,7 @@ class RotaTest {
                 nanos::get);
     }
 
-    private static void look(Rota rota) throws SQLException {
-        rota.lock(NO_DATABASE, rota.next());
+    private static void look(LaneScheduler scheduler) throws SQLException {
+        scheduler.lock(NO_DATABASE, scheduler.next());
     }
 }

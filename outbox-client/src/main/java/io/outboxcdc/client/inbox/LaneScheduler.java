@@ -7,8 +7,8 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Lanes of one kind take turns; a turn has as many messages as fit into it by what the last one took. Thread-safe. */
-final class Rota {
+/** Schedules lanes round-robin, and sizes each batch by the duration of the previous one. Thread-safe. */
+final class LaneScheduler {
 
     private static final int MOST_LANES = 100;
     private static final int MOST_MESSAGES = 500;
@@ -34,11 +34,11 @@ final class Rota {
     /** When the next look may begin, so that long ones that find nothing leave most of the time to other lanes. */
     private volatile long nextLook;
 
-    Rota(Lanes lanes) {
+    LaneScheduler(Lanes lanes) {
         this(lanes, System::nanoTime);
     }
 
-    Rota(Lanes lanes, LongSupplier nanoTime) {
+    LaneScheduler(Lanes lanes, LongSupplier nanoTime) {
         this.lanes = lanes;
         this.nanoTime = nanoTime;
         this.nextLook = nanoTime.getAsLong();

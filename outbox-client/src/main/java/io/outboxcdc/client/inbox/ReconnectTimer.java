@@ -1,0 +1,29 @@
+package io.outboxcdc.client.inbox;
+
+import io.outboxcdc.client.internal.Backoff;
+
+import java.util.concurrent.TimeUnit;
+
+/** Tracks when to retry an unavailable database. Not thread-safe. */
+final class ReconnectTimer {
+
+    private static final Backoff BACKOFF = new Backoff(100, 10_000);
+
+    private int failures;
+    private long until;
+
+    /** Begins to wait, longer than the last time, and returns for how many milliseconds. */
+    long begin() {
+        long delay = BACKOFF.delayMillis(++failures);
+        until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
+        return delay;
+    }
+
+    boolean isWaiting() {
+        return failures > 0 && System.nanoTime() - until < 0;
+    }
+
+    void reset() {
+        failures = 0;
+    }
+}
