@@ -224,7 +224,9 @@ ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS owes_events boolean NOT 
     ADD COLUMN IF NOT EXISTS publication_oid oid,
     ADD COLUMN IF NOT EXISTS system_identifier bigint,
     ADD COLUMN IF NOT EXISTS outbox_oid oid,
-    ADD COLUMN IF NOT EXISTS membership_oid oid;
+    ADD COLUMN IF NOT EXISTS membership_oid oid,
+    ADD COLUMN IF NOT EXISTS delivered_lsn pg_lsn,
+    ADD COLUMN IF NOT EXISTS delivered_at timestamptz;
 
 -- What operators did to slots by outboxctl slot. A row is written before the deed.
 CREATE TABLE IF NOT EXISTS public.outbox_slot_log (
@@ -282,9 +284,9 @@ $grantees$;
 
 -- 40_slot.sql reads the registry and may be run as outbox_cdc.
 GRANT SELECT ON public.outbox_slot TO outbox_cdc, outbox_monitor;
-GRANT UPDATE (unread_lsn) ON public.outbox_slot TO outbox_cdc;
+GRANT UPDATE (unread_lsn, delivered_lsn, delivered_at) ON public.outbox_slot TO outbox_cdc;
 GRANT SELECT ON public.outbox_slot_log TO outbox_monitor;
-GRANT INSERT ON public.outbox_slot_log TO outbox_cdc;
+GRANT INSERT, SELECT (logged_at, action, slot_name, to_lsn) ON public.outbox_slot_log TO outbox_cdc;
 
 COMMENT ON TABLE public.outbox IS
     'Events to be published to Kafka: one row each, inserted in the same transaction as the business change.';
@@ -302,6 +304,8 @@ COMMENT ON COLUMN public.outbox_slot.system_identifier IS
     'System identifier at the last maintenance run. If it changes, as after pg_upgrade, OIDs are not compared.';
 COMMENT ON COLUMN public.outbox_slot.membership_oid IS
     'OID in pg_publication_rel at the last maintenance run. A change means that table outbox_oid left the publication.';
+COMMENT ON COLUMN public.outbox_slot.delivered_lsn IS
+    'How far the connector had delivered when it last started or stopped. Void unless delivered_at is after registered_at.';
 COMMENT ON TABLE public.outbox_slot_log IS 'Audit log of outboxctl slot operations: advance, drop and recreate.';
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

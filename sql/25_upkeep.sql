@@ -8,12 +8,12 @@
 --   outbox_upkeep          one row of settings; change them with UPDATE at any time
 --   outbox_retention_mark  the transaction id up to which all slots have confirmed
 --   outbox_look_at_slots   marks slots that skipped events as having a replay pending
---   outbox_keep_events     marks one slot in the same way, for gaps that the slot monitor detects
+--   outbox_keep_events     marks one slot in the same way, for gaps that the connector or the slot monitor detects
 --   outbox_slots_behind    explains why the slots have not confirmed a position; NULL if they have
 --   outbox_delete_old      deletes one batch of old rows from a plain outbox
 --
 -- The functions run with the owner's privileges. Only members of outbox_owner can call them, except that
--- outbox_monitor can call outbox_keep_events.
+-- outbox_cdc and outbox_monitor can call outbox_keep_events.
 --
 -- Settings: outbox.partition_by, as in 20_outbox.sql.
 
@@ -182,6 +182,9 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
                 WHEN r.owes_events THEN 'has a replay pending'
                 WHEN wanted > coalesce(s.confirmed_flush_lsn, '0/0') THEN
                     format('has confirmed %s, not yet %s', coalesce(s.confirmed_flush_lsn, '0/0'), wanted)
+                -- An idle slot may have been advanced or recreated. The connector rules that out when it starts.
+                WHEN NOT s.active AND r.delivered_at > r.registered_at AND wanted > r.delivered_lsn THEN
+                    format('is inactive, and its connector recorded delivery up to %s, not yet %s', r.delivered_lsn, wanted)
             END AS problem
         FROM public.outbox_slot r
         LEFT JOIN pg_replication_slots s ON s.slot_name = r.slot_name) AS registered
@@ -255,7 +258,7 @@ CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_
 
 REVOKE ALL ON FUNCTION public.outbox_upkeep_begins(), public.outbox_look_at_slots(), public.outbox_slots_behind(pg_lsn),
     public.outbox_try_read(text), public.outbox_delete_old(), public.outbox_keep_events(name, pg_lsn, pg_lsn) FROM PUBLIC;
-GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO outbox_monitor;
+GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO outbox_cdc, outbox_monitor;
 GRANT SELECT ON public.outbox_upkeep TO outbox_monitor;
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -21,7 +21,10 @@ BEGIN
                 '--replay-since for each new slot, then delete this one from public.outbox_slot'
             WHEN closed_at > s.confirmed_flush_lsn AND r.slot_name IS NOT NULL
                 THEN format(' has not confirmed %s: let its connector run', closed_at)
-            WHEN s.active THEN ' is in use: stop its connector' END, '; ') INTO retired, problems
+            WHEN s.active THEN ' is in use: stop its connector'
+            WHEN closed_at > r.delivered_lsn AND r.delivered_at > r.registered_at
+                THEN format(' may have been advanced, because its connector has not recorded %s: start that, then stop it', closed_at)
+            END, '; ') INTO retired, problems
     FROM pg_publication p
     CROSS JOIN obj_description(p.oid, 'pg_publication') AS note
     CROSS JOIN CAST(substring(note FROM '^resharding: closed at (.*)') AS pg_lsn) AS closed_at

@@ -54,6 +54,7 @@ class ModuleArrowsTest {
                         "io.outboxcdc.router..",
                         "java..",
                         "io.debezium..",
+                        "org.postgresql..",
                         "org.apache.kafka..",
                         "com.fasterxml.jackson..",
                         "org.slf4j..",

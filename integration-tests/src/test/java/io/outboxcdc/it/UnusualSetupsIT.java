@@ -127,11 +127,11 @@ class UnusualSetupsIT {
     }
 
     /**
-     * Five rows are older than the slot's position, and one lies between it and the connector's start: after a snapshot the
-     * connector goes on behind it, so that row comes by the snapshot alone.
+     * Five rows are older than the slot's position, and one lies between it and the connector's start, so that both the
+     * snapshot and the slot have it.
      */
     @ParameterizedTest
-    @CsvSource({"initial, route, 7", "initial, drop, 1", "no_data, route, 2"})
+    @CsvSource({"initial, route, 7", "initial, drop, 2", "no_data, route, 2"})
     void aSnapshotPublishesEachRowOnceUnderItsIdWhereThatIsAskedFor(String mode, String events, int published)
             throws SQLException {
         String name = "snapshot_" + mode + "_" + events;

@@ -9,42 +9,41 @@ import io.debezium.connector.postgresql.PostgresOffsetContext;
 import io.debezium.connector.postgresql.PostgresPartition;
 import io.debezium.function.LogPositionValidator;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
+import io.debezium.pipeline.spi.OffsetContext;
 import io.debezium.pipeline.spi.Offsets;
+import io.debezium.pipeline.spi.Partition;
 import io.debezium.schema.DatabaseSchema;
 import io.debezium.spi.snapshot.Snapshotter;
+import io.outboxcdc.router.internal.continuity.ContinuityGuard;
+import io.outboxcdc.router.internal.continuity.StartErrors;
 import io.outboxcdc.router.internal.decode.Envelope;
 import io.outboxcdc.router.internal.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.delivery.StreamErrors;
 import io.outboxcdc.router.internal.offset.CommitThrottle;
-import io.outboxcdc.router.internal.offset.LsnTally;
-import io.outboxcdc.router.internal.offset.ResumePoint;
-import io.outboxcdc.router.internal.offset.SourceOffset;
 import io.outboxcdc.router.internal.tuning.BacklogPacer;
 import io.outboxcdc.router.internal.tuning.IdentityRecord;
 import io.outboxcdc.router.internal.tuning.StreamTuning;
+import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The task of {@link OutboxConnector}: has Debezium read from the last commit, and leaves out what was delivered of the
- * transaction after it. Fails with the cause where Debezium's task would stall. Made and called by Kafka Connect alone.
+ * The task of {@link OutboxConnector}. Before it reads, it establishes that no event lies between its offset and its slot. It fails
+ * with the cause where Debezium's task would skip events or stall. Only Kafka Connect creates and calls it.
  */
 public final class OutboxConnectorTask extends PostgresConnectorTask {
 
-    private static final Logger LOG = LoggerFactory.getLogger(OutboxConnectorTask.class);
-
+    private final ContinuityGuard continuity = new ContinuityGuard();
     private final StreamErrors errors = new StreamErrors(System::nanoTime);
     private final CommitThrottle commits = new CommitThrottle(System::nanoTime);
     private volatile Optional<DeliveryGuard> guard = Optional.empty();
-    private volatile Optional<ResumePoint> resumePoint = Optional.empty();
     private volatile Optional<BacklogPacer> pacer = Optional.empty();
     private volatile Map<String, Object> offsetLabels = Map.of();
-    private volatile LsnTally tally = new LsnTally();
+    private volatile Configuration settings = Configuration.empty();
 
     /** Made by Connect. */
     public OutboxConnectorTask() {
@@ -59,22 +58,25 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
 
     @Override
     public ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> start(Configuration stored) {
-        Configuration config = TaskExtensions.addTo(stored);
+        Configuration config = continuity.effective(TaskExtensions.addTo(stored));
+        settings = config;
         // The producer, and so the guard, outlives Debezium's own restarts.
         if (offsetLabels.isEmpty()) {
             guard = DeliveryGuard.install(this, context, config.asMap());
             offsetLabels = DeliveryGuard.offsetLabel(guard.isPresent());
         }
         errors.connecting();
-        ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> started = super.start(config);
+        ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> started;
+        try {
+            started = super.start(config);
+        } catch (RuntimeException e) {
+            throw StartErrors.retriableIfDisconnected(e);
+        }
         pacer = StreamTuning.apply(started, config.getInteger(CommonConnectorConfig.MAX_BATCH_SIZE));
         return started;
     }
 
-    /**
-     * Debezium calls this at each start, also at those that it makes by itself after an error, and before it reads. Its own check
-     * has to see the offset as it is stored: by that it refuses a slot which was made anew.
-     */
+    /** Debezium calls this at every start and reconnect, before it creates or reads the slot. */
     @Override
     @SuppressWarnings("rawtypes") // as Debezium declares it
     protected void validateSchemaHistory(
@@ -83,34 +85,49 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             Offsets<PostgresPartition, PostgresOffsetContext> offsets,
             DatabaseSchema schema,
             Snapshotter snapshotter) {
-        super.validateSchemaHistory(config, validator, offsets, schema, snapshotter);
-
+        if (!snapshotter.shouldStream()) {
+            super.validateSchemaHistory(config, validator, offsets, schema, snapshotter);
+            return;
+        }
+        PostgresConnectorConfig postgres = (PostgresConnectorConfig) config;
         PostgresPartition partition = offsets.getTheOnlyPartition();
-        // A snapshot sets a position of its own.
-        boolean readsOn = offsets.getTheOnlyOffset() != null && !snapshotter.shouldSnapshotData(true, false);
-        tally = new LsnTally();
-        resumePoint = readsOn
-                ? Optional.ofNullable(context.offsetStorageReader().offset(partition.getSourcePartition()))
-                        .flatMap(ResumePoint::of)
-                : Optional.empty();
-        resumePoint.ifPresent(point -> {
-            LOG.info(
-                    "Reading from the last commit, and delivering what follows LSN {}",
-                    point.stored().get(SourceOffset.LSN));
-            offsets.getOffsets()
-                    .put(
-                            partition,
-                            new PostgresOffsetContext.Loader((PostgresConnectorConfig) config)
-                                    .load(point.lastCommit()));
-        });
+        ContinuityGuard.Start start;
+        try {
+            start = continuity.start(settings, postgres, snapshotter, () -> storedOffset(partition), offsetLabels);
+        } catch (RetriableException e) {
+            throw errors.classify(e);
+        }
+        // Where the slot is trusted, Debezium's weaker check of the stored offset still applies.
+        boolean available = start.established() || validator.validate(partition, offsets.getTheOnlyOffset(), config);
+        offsets.getOffsets()
+                .put(
+                        partition,
+                        start.offset().isEmpty()
+                                ? null
+                                : new PostgresOffsetContext.Loader(postgres).load(start.offset()));
+        super.validateSchemaHistory(
+                config, (anyPartition, anyOffset, anyConfig) -> available, offsets, schema, snapshotter);
+    }
+
+    @Override
+    protected Offsets<PostgresPartition, PostgresOffsetContext> getPreviousOffsets(
+            Partition.Provider<PostgresPartition> provider, OffsetContext.Loader<PostgresOffsetContext> loader) {
+        return super.getPreviousOffsets(provider, stored -> loader.load(continuity.confirmable(stored)));
+    }
+
+    @Override
+    protected void doStop() {
+        try {
+            super.doStop();
+        } finally {
+            continuity.stop();
+        }
     }
 
     @Override
     public List<SourceRecord> doPoll() throws InterruptedException {
         guard.ifPresent(DeliveryGuard::beforePoll);
-        List<SourceRecord> records = tally.completed(readStream());
-        List<SourceRecord> undelivered =
-                resumePoint.map(point -> point.undelivered(records)).orElse(records);
+        List<SourceRecord> undelivered = readStream();
         // Heartbeats prove nothing: Debezium sends one at every restart.
         if (undelivered.stream().anyMatch(record -> Envelope.isChange(record.valueSchema()))) {
             errors.progressed();
@@ -118,7 +135,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         if (!undelivered.isEmpty()) {
             commits.recordsPolled();
         }
-        return IdentityRecord.copiesOf(undelivered);
+        return IdentityRecord.copiesOf(undelivered, continuity::labelled);
     }
 
     @Override
@@ -128,6 +145,11 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         }
     }
 
+    private Map<String, ?> storedOffset(PostgresPartition partition) {
+        return Objects.requireNonNullElse(
+                context.offsetStorageReader().offset(partition.getSourcePartition()), Map.of());
+    }
+
     private List<SourceRecord> readStream() throws InterruptedException {
         if (pacer.isPresent()) {
             pacer.get().beforePoll();
@@ -135,7 +157,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         try {
             List<SourceRecord> records = super.doPoll();
             pacer.ifPresent(present -> present.polled(records));
-            return records;
+            return continuity.undelivered(records);
         } catch (RuntimeException e) {
             throw errors.classify(e);
         }

@@ -3,12 +3,10 @@ package io.outboxcdc.router.internal.offset;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import static io.outboxcdc.router.internal.offset.SourceOffset.COMMIT;
 import static io.outboxcdc.router.internal.offset.SourceOffset.COMMIT_TIME;
 import static io.outboxcdc.router.internal.offset.SourceOffset.LSN;
 import static io.outboxcdc.router.internal.offset.SourceOffset.PROCESSED;
@@ -31,16 +29,6 @@ public record ResumePoint(Map<String, ?> stored) {
         return stored.get(PROCESSED) == null || SourceOffset.isOfSnapshot(stored)
                 ? Optional.empty()
                 : Optional.of(new ResumePoint(stored));
-    }
-
-    /** The offset that Debezium is to start from. Before the first commit none lies between the slot and the last message. */
-    public Map<String, ?> lastCommit() {
-        long commit = number(stored, stored.get(COMMIT) == null ? PROCESSED : COMMIT);
-        Map<String, Object> offset = new HashMap<>(stored);
-        offset.keySet().removeAll(List.of(PROCESSED, ROWS, TYPE));
-        offset.put(LSN, commit);
-        offset.put(COMMIT, commit);
-        return offset;
     }
 
     /** No record that is left takes the stored offset back, not a heartbeat either: the next restart would repeat events. */

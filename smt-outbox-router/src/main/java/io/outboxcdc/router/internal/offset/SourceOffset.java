@@ -2,6 +2,8 @@ package io.outboxcdc.router.internal.offset;
 
 import org.apache.kafka.connect.source.SourceRecord;
 
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -30,6 +32,8 @@ public final class SourceOffset {
     static final String TRANSACTION = "txId";
     static final String COMMIT_TIME = "ts_usec";
 
+    private static final String SNAPSHOT = "snapshot";
+    private static final List<String> SNAPSHOT_ENDS = List.of("last_snapshot_record", "snapshot_completed");
     private static final Set<String> ROW_TYPES = Set.of("INSERT", "UPDATE", "DELETE", "TRUNCATE");
 
     private SourceOffset() {}
@@ -37,6 +41,28 @@ public final class SourceOffset {
     /** When the change was committed, by the database's clock. */
     public static long commitMillis(Map<String, ?> offset) {
         return number(offset, COMMIT_TIME) / 1000;
+    }
+
+    /** Whether the offset names a message of the stream, and not a start or a snapshot. */
+    public static boolean isOfStream(Map<String, ?> offset) {
+        return offset.get(PROCESSED) != null && !offset.containsKey(SNAPSHOT);
+    }
+
+    /** Whether an initial snapshot has to be repeated. Debezium does not repeat one that a signal asked for. */
+    public static boolean isOfUnfinishedSnapshot(Map<String, ?> offset) {
+        return Set.of("INITIAL", "true").contains(String.valueOf(offset.get(SNAPSHOT)))
+                && SNAPSHOT_ENDS.stream().noneMatch(key -> Boolean.TRUE.equals(offset.get(key)));
+    }
+
+    /** Makes Debezium read from the position without searching. Keeps the state of an incremental snapshot. */
+    public static Map<String, ?> startingAt(Map<String, ?> stored, long position, long commitMicros) {
+        Map<String, Object> offset = new HashMap<>(stored);
+        offset.keySet().removeAll(List.of(PROCESSED, ROWS, TYPE, SNAPSHOT));
+        offset.keySet().removeAll(SNAPSHOT_ENDS);
+        offset.put(LSN, position);
+        offset.put(COMMIT, position);
+        offset.put(COMMIT_TIME, commitMicros);
+        return offset;
     }
 
     static boolean isOfRow(Map<String, ?> offset) {
@@ -53,7 +79,7 @@ public final class SourceOffset {
     }
 
     /** 0 where it is missing; Connect hands stored numbers back in a type of its own choice. */
-    static long number(Map<String, ?> offset, String key) {
+    public static long number(Map<String, ?> offset, String key) {
         return offset.get(key) instanceof Number number ? number.longValue() : 0;
     }
 

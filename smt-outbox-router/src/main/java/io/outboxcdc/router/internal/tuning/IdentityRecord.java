@@ -4,14 +4,16 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** A record that is equal only to itself. With exactly-once, Connect uses each record as a map key, which hashes the whole row. */
 public final class IdentityRecord extends SourceRecord {
 
-    private IdentityRecord(SourceRecord record) {
+    private IdentityRecord(SourceRecord record, UnaryOperator<Map<String, ?>> offsets) {
         super(
                 record.sourcePartition(),
-                record.sourceOffset(),
+                record.sourceOffset() == null ? null : offsets.apply(record.sourceOffset()),
                 record.topic(),
                 record.kafkaPartition(),
                 record.keySchema(),
@@ -22,8 +24,10 @@ public final class IdentityRecord extends SourceRecord {
                 record.headers());
     }
 
-    public static List<SourceRecord> copiesOf(List<SourceRecord> records) {
-        return records.stream().<SourceRecord>map(IdentityRecord::new).toList();
+    public static List<SourceRecord> copiesOf(List<SourceRecord> records, UnaryOperator<Map<String, ?>> offsets) {
+        return records.stream()
+                .<SourceRecord>map(record -> new IdentityRecord(record, offsets))
+                .toList();
     }
 
     @Override

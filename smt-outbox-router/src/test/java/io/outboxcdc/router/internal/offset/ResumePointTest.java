@@ -84,13 +84,13 @@ class ResumePointTest {
 
     @Test
     void debeziumIsToReadFromTheLastCommitAndToSearchNothing() {
-        assertThat(at(offset("INSERT", 700, 2)).lastCommit())
+        assertThat(lastCommit(offset("INSERT", 700, 2)))
                 .isEqualTo(Map.of("lsn", LAST_COMMIT, "lsn_commit", LAST_COMMIT, "txId", 7L, "ts_usec", 1L));
     }
 
     @Test
     void beforeTheFirstCommitItReadsFromTheLastRow() {
-        assertThat(at(without(offset("INSERT", 700, 2), "lsn_commit")).lastCommit())
+        assertThat(lastCommit(without(offset("INSERT", 700, 2), "lsn_commit")))
                 .extractingByKeys("lsn", "lsn_commit")
                 .allMatch(Long.valueOf(700)::equals);
     }
@@ -99,7 +99,8 @@ class ResumePointTest {
     void aHeartbeatBeforeTheFirstMessageKeepsTheStoredOffset() {
         ResumePoint point = at(offset("INSERT", 700, 2));
 
-        assertThat(point.undelivered(List.of(record(point.lastCommit())))).containsExactly(record(point.stored()));
+        assertThat(point.undelivered(List.of(record(lastCommit(point.stored())))))
+                .containsExactly(record(point.stored()));
     }
 
     @ParameterizedTest
@@ -115,6 +116,11 @@ class ResumePointTest {
     @Test
     void soIsAConnectorThatHasReadNothing() {
         assertThat(ResumePoint.of(Map.of("lsn", 100L, "txId", 7L))).isEmpty();
+    }
+
+    private static Map<String, ?> lastCommit(Map<String, ?> stored) {
+        StoredPosition position = StoredPosition.of(stored).orElseThrow();
+        return SourceOffset.startingAt(stored, position.commit(), position.commitMicros());
     }
 
     private static ResumePoint at(Map<String, ?> stored) {

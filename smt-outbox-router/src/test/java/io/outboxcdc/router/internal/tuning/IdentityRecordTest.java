@@ -27,7 +27,7 @@ class IdentityRecordTest {
                 3L,
                 new ConnectHeaders().addString("name", "header"));
 
-        List<SourceRecord> copies = IdentityRecord.copiesOf(List.of(record, record));
+        List<SourceRecord> copies = IdentityRecord.copiesOf(List.of(record, record), offset -> offset);
 
         assertThat(new HashSet<>(copies))
                 .hasSize(2)

@@ -1,0 +1,83 @@
+package io.outboxcdc.router.internal.continuity;
+
+import io.debezium.config.Configuration;
+import io.debezium.connector.postgresql.connection.PostgresConnection;
+import io.debezium.jdbc.JdbcConfiguration;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** One connection with the connector's credentials. Unlike Debezium's it never reconnects, so all answers are from one server. */
+record Session(Connection jdbc) implements AutoCloseable {
+
+    static final String NAME = "Outbox continuity check";
+
+    /** Connection, resources and shutdown. */
+    private static final Pattern OUTAGE = Pattern.compile("(08|53|57)...");
+
+    @FunctionalInterface
+    interface RowReader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    static Session plain(StreamSettings settings) throws SQLException {
+        return open(settings.jdbc().edit());
+    }
+
+    /** Takes replication commands as well as SQL. */
+    static Session replication(StreamSettings settings) throws SQLException {
+        return open(settings.jdbc().edit().with("replication", "database").with("preferQueryMode", "simple"));
+    }
+
+    /** Gives up within the five seconds that Connect allows a task for stopping. */
+    static Session impatient(StreamSettings settings) throws SQLException {
+        return open(settings.jdbc().edit().with("loginTimeout", 3).with("socketTimeout", 3));
+    }
+
+    private static Session open(Configuration.Builder settings) throws SQLException {
+        // Without database.initial.statements, which write to the WAL.
+        return new Session(new PostgresConnection(JdbcConfiguration.adapt(settings.build()), NAME).connection(false));
+    }
+
+    <T> List<T> list(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setObject(i + 1, parameters[i]);
+            }
+            List<T> values = new ArrayList<>();
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    values.add(reader.read(rows));
+                }
+            }
+            return values;
+        }
+    }
+
+    <T> T one(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
+        return list(sql, reader, parameters).get(0);
+    }
+
+    /** The first row, or nothing if the server refuses. Managed services refuse functions, each with its own SQLSTATE. */
+    <T> Optional<T> ifAllowed(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
+        try {
+            return list(sql, reader, parameters).stream().findFirst();
+        } catch (SQLException e) {
+            if (e.getSQLState() == null || OUTAGE.matcher(e.getSQLState()).matches()) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        jdbc.close();
+    }
+}

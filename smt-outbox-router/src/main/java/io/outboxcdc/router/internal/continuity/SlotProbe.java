@@ -1,0 +1,113 @@
+package io.outboxcdc.router.internal.continuity;
+
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyDual;
+
+import java.nio.ByteBuffer;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Reads a slot without confirming anything; the connection is good for nothing else afterwards. It speaks the copy protocol
+ * because the driver's replication stream can confirm positions by itself.
+ */
+final class SlotProbe implements SlotContents {
+
+    private static final long POSTGRES_EPOCH_MICROS = 946_684_800_000_000L;
+    private static final int STATUS_UPDATE_BYTES = 34;
+    private static final long PING_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long PAUSE_NANOS = Duration.ofMillis(2).toNanos();
+
+    /** A busy WAL sender still answers after half of {@code wal_sender_timeout}. */
+    private static final Duration MIN_SILENCE = Duration.ofSeconds(60);
+
+    private final Session session;
+    private final StreamSettings settings;
+    private @Nullable CopyDual stream;
+    private long silenceNanos;
+    private long pingedNanos;
+    private long decoded;
+
+    SlotProbe(Session session, StreamSettings settings) {
+        this.session = session;
+        this.settings = settings;
+    }
+
+    boolean wasUsed() {
+        return stream != null;
+    }
+
+    @Override
+    public Optional<Mark> next(long upTo) throws SQLException {
+        while (decoded < upTo) {
+            ByteBuffer message = read();
+            if (message.get() == 'k') {
+                decoded = message.getLong();
+                continue;
+            }
+            long position = message.getLong();
+            // The WAL's end and the server's clock.
+            message.position(message.position() + 2 * Long.BYTES);
+            byte type = message.get();
+            if (type == 'B') {
+                long commitStart = message.getLong();
+                long time = message.getLong() + POSTGRES_EPOCH_MICROS;
+                return Optional.of(new Begin(commitStart, Integer.toUnsignedLong(message.getInt()), time));
+            }
+            if (type == 'C' || (type == 'M' && message.get() == 0)) {
+                return Optional.of(new End(position));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private ByteBuffer read() throws SQLException {
+        CopyDual copy = stream == null ? open() : stream;
+        long since = System.nanoTime();
+        while (copy.isActive()
+                && System.nanoTime() - since < silenceNanos
+                && !Thread.currentThread().isInterrupted()) {
+            if (System.nanoTime() - pingedNanos > PING_NANOS) {
+                ping(copy);
+            }
+            byte[] message = copy.readFromCopy(false);
+            if (message != null) {
+                return ByteBuffer.wrap(message);
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+        throw new SQLException("The server stopped streaming slot " + settings.slot(), "08006");
+    }
+
+    /** A status update without positions, which asks how far the server has decoded. */
+    private void ping(CopyDual copy) throws SQLException {
+        byte[] status = new byte[STATUS_UPDATE_BYTES];
+        status[0] = 'r';
+        status[status.length - 1] = 1;
+        copy.writeToCopy(status, 0, status.length);
+        copy.flushCopy();
+        pingedNanos = System.nanoTime();
+    }
+
+    private CopyDual open() throws SQLException {
+        long timeoutMillis =
+                session.one("SELECT setting FROM pg_settings WHERE name = 'wal_sender_timeout'", row -> row.getLong(1));
+        silenceNanos = timeoutMillis == 0
+                ? Long.MAX_VALUE
+                : Math.max(
+                        MIN_SILENCE.toNanos(), Duration.ofMillis(timeoutMillis).toNanos());
+        PGConnection postgres = session.jdbc().unwrap(PGConnection.class);
+        boolean hasMessages = session.jdbc().getMetaData().getDatabaseMajorVersion() >= 14;
+        pingedNanos = System.nanoTime();
+        stream = postgres.getCopyAPI()
+                .copyDual("START_REPLICATION SLOT %s LOGICAL 0/0 (proto_version '1', publication_names '%s'%s)"
+                        .formatted(
+                                postgres.escapeIdentifier(settings.slot()),
+                                settings.publication().replace("'", "''"),
+                                hasMessages ? ", messages 'true'" : ""));
+        return stream;
+    }
+}

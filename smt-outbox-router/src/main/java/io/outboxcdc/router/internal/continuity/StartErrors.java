@@ -1,0 +1,31 @@
+package io.outboxcdc.router.internal.continuity;
+
+import org.apache.kafka.connect.errors.RetriableException;
+
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Debezium opens several connections to start, and retries only if the first fails. During a failover any of them can. */
+public final class StartErrors {
+
+    /** A lost connection, a shutdown, or no free connection. */
+    private static final Pattern DISCONNECTED = Pattern.compile("0800[0136]|57P0[123]|53300");
+
+    private static final int MAX_CAUSES = 20;
+
+    private StartErrors() {}
+
+    public static RuntimeException retriableIfDisconnected(RuntimeException error) {
+        boolean disconnected = Stream.<Throwable>iterate(error, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(cause -> cause instanceof SQLException sql
+                        && DISCONNECTED
+                                .matcher(String.valueOf(sql.getSQLState()))
+                                .matches());
+        return disconnected && !(error instanceof RetriableException)
+                ? new RetriableException("The database became unavailable while the task started.", error)
+                : error;
+    }
+}
