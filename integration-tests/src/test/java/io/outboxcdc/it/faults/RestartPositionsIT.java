@@ -2,10 +2,12 @@ package io.outboxcdc.it.faults;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.cli.demo.EventReader;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
@@ -36,9 +38,53 @@ class RestartPositionsIT extends PipelineTrials {
 
     @Test
     void whereverTheConnectorGoesOnItDeliversJustWhatFollows() throws Exception {
-        // Messages of the connector's own would make the stream endless.
-        stack.deployAnew(Map.of("heartbeat.action.query", "SELECT 1", "database.initial.statements", "SELECT 1"));
+        restartAtEvery(1);
+    }
+
+    @Test
+    @Tag("ci")
+    @Tag("also-faults")
+    void fromASampleOfPlacesItDeliversJustWhatFollows() throws Exception {
+        restartAtEvery(9);
+    }
+
+    @Test
+    @Tag("ci")
+    @Tag("also-faults")
+    void aRestartAfterTheFirstHeartbeatKeepsTheBacklog() throws Exception {
         stop();
+        connect().deleteOffsets(OutboxPipeline.CONNECTOR);
+        stack.execute("SELECT pg_drop_replication_slot('outbox')");
+        stack.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput', failover => true)");
+        stack.execute("UPDATE outbox_slot SET registered_at = now(), registered_lsn = pg_current_wal_lsn()");
+        // The WAL sender withholds the first event until this slot moves, as it does while it decodes other tables'
+        // WAL.
+        stack.execute("SELECT pg_create_physical_replication_slot('standby', true)");
+        stack.execute("ALTER SYSTEM SET synchronized_standby_slots = 'standby'");
+        stack.execute("SELECT pg_reload_conf()");
+        try (Trial trial = stack.trialWithoutLoad("restart after the first heartbeat")) {
+            FaultStack.write(stack.stack().postgres(), trial, 25);
+            connect().resume(OutboxPipeline.CONNECTOR);
+            await().atMost(SOON)
+                    .until(() -> connect().offsets(OutboxPipeline.CONNECTOR).isPresent());
+            trial.hurt(this::stop);
+            assertThat(connect().offsets(OutboxPipeline.CONNECTOR).orElseThrow())
+                    .doesNotContain("lsn_proc");
+            stack.execute("ALTER SYSTEM RESET synchronized_standby_slots");
+            stack.execute("SELECT pg_reload_conf()");
+
+            connect().resume(OutboxPipeline.CONNECTOR);
+
+            assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
+        }
+    }
+
+    private void restartAtEvery(int stride) throws Exception {
+        // Messages of the connector's own would make the stream endless.
+        stop();
+        stack.put(Map.of("heartbeat.action.query", "SELECT 1", "database.initial.statements", "SELECT 1"));
+        stack.execute(
+                "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = 'before'");
         stack.execute("SELECT pg_copy_logical_replication_slot('outbox', 'before')");
         List<StreamPlace> places = write();
         StreamPlace end = places.get(places.size() - 1);
@@ -50,7 +96,8 @@ class RestartPositionsIT extends PipelineTrials {
         try (EventReader reader = EventReader.start(
                 stack.stack().bootstrapServers(), event -> event.id().ifPresent(arrived::add))) {
             assertThat(reader.awaitCaughtUp(SOON)).isTrue();
-            for (StreamPlace place : places.subList(0, places.size() - 2)) {
+            for (int index = stride / 2; index < places.size() - 2; index += stride) {
+                StreamPlace place = places.get(index);
                 putTo(place);
                 arrived.clear();
                 connect().resume(OutboxPipeline.CONNECTOR);
@@ -64,7 +111,6 @@ class RestartPositionsIT extends PipelineTrials {
                                 all.subList(place.delivered().size(), all.size()));
             }
         }
-        System.out.println("places from which the connector went on: " + (places.size() - 2));
         softly.assertAll();
     }
 
@@ -72,12 +118,14 @@ class RestartPositionsIT extends PipelineTrials {
     private void assertThatTheConnectorStores(StreamPlace end) throws IOException {
         JsonNode expected = JSON.readTree(JSON.writeValueAsString(end.offset()));
         connect().resume(OutboxPipeline.CONNECTOR);
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(JSON.readTree(connect()
-                                        .offsets(OutboxPipeline.CONNECTOR)
-                                        .orElse("[]"))
-                                .at("/0/offset"))
-                        .isEqualTo(expected));
+        await().atMost(SOON).untilAsserted(() -> {
+            ObjectNode stored = JSON.readTree(
+                            connect().offsets(OutboxPipeline.CONNECTOR).orElse("[{}]"))
+                    .get(0)
+                    .withObjectProperty("offset");
+            stored.remove(List.of("outbox_system_id", "outbox_timeline", "outbox_stream", "delivery_guard"));
+            assertThat(stored).isEqualTo(expected);
+        });
         stop();
     }
 

@@ -77,11 +77,9 @@ record Continuity(Map<String, ?> stored, ServerFacts server, boolean slotMayLead
         if (known == null || known.accountsFor(slot) || known.movedOnPurpose()) {
             return startAt(slot, Optional.empty());
         }
-        // Debezium's class and earlier releases read a slot without recording how far.
-        boolean readUnrecorded = (known.delivered() == 0 || slotMayLead) && !known.neverDecoded();
-        return readUnrecorded && !known.replayPending()
-                ? startAt(slot, Optional.empty())
-                : gap(slot, Math.max(known.at(), known.delivered()));
+        // Where the task cannot record its position, an earlier reader is the likely cause.
+        boolean unrecorded = (slotMayLead || !known.recordable()) && !known.neverDecoded() && !known.replayPending();
+        return unrecorded ? startAt(slot, Optional.empty()) : gap(slot, Math.max(known.at(), known.delivered()));
     }
 
     private Decision withOffset(long slot, StoredPosition offset, Optional<Long> fork) throws SQLException {
@@ -92,8 +90,9 @@ record Continuity(Map<String, ?> stored, ServerFacts server, boolean slotMayLead
         }
         // The transaction that the offset lies in may have committed after a fork.
         boolean mayBeAbandoned = fork.isPresent() && offset.kind() == Kind.IN_TRANSACTION;
-        boolean matches =
-                offset.kind() == Kind.START || contents.isEmpty() ? !skipped.hasLaterCommit() : skipped.endsAtOffset();
+        boolean matches = (offset.kind() == Kind.START || contents.isEmpty())
+                ? !skipped.hasLaterCommit()
+                : skipped.endsAtOffset();
         if (shared == offset.commit()
                 && ((matches && !mayBeAbandoned) || skipped.precedesOffsetTransaction(server.end()))) {
             return new Resume(shared);

@@ -28,10 +28,17 @@ record ServerFacts(
      * The slot's row in {@code outbox_slot}.
      *
      * @param delivered what a task recorded as delivered; 0 if none has since the registration
+     * @param recordable false with the scripts of an earlier release, or without the privilege
      * @param movedOnPurpose whether {@code outboxctl slot} has since put the slot where it is
      * @param neverDecoded whether the server's statistics count no transaction for the slot
      */
-    record Registration(long at, long delivered, boolean replayPending, boolean movedOnPurpose, boolean neverDecoded) {
+    record Registration(
+            long at,
+            long delivered,
+            boolean recordable,
+            boolean replayPending,
+            boolean movedOnPurpose,
+            boolean neverDecoded) {
 
         boolean accountsFor(long position) {
             return position <= Math.max(at, delivered);

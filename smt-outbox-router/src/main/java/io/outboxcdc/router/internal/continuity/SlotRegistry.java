@@ -32,7 +32,9 @@ record SlotRegistry(List<Names> outboxes) {
 
     private static final String READ = """
             SELECT registered_lsn - '0/0', (j ->> 'owes_events')::boolean,
-                CASE WHEN (j ->> 'delivered_at')::timestamptz > registered_at THEN (j ->> 'delivered_lsn')::pg_lsn - '0/0' END
+                CASE WHEN (j ->> 'delivered_at')::timestamptz > registered_at THEN (j ->> 'delivered_lsn')::pg_lsn - '0/0' END,
+                (SELECT has_column_privilege(attrelid, attnum, 'UPDATE') FROM pg_attribute
+                 WHERE attrelid = r.tableoid AND attname = 'delivered_lsn')
             FROM %s r, to_jsonb(r) j WHERE slot_name = ?""";
 
     private static final String MOVED_ON_PURPOSE = """
@@ -64,7 +66,8 @@ record SlotRegistry(List<Names> outboxes) {
                     .orElse(true);
             all.addAll(session.list(
                     READ.formatted(names.slots()),
-                    row -> new Registration(row.getLong(1), row.getLong(3), row.getBoolean(2), moved, neverDecoded),
+                    row -> new Registration(
+                            row.getLong(1), row.getLong(3), row.getBoolean(4), row.getBoolean(2), moved, neverDecoded),
                     slot));
         }
         return all.stream().min(Comparator.comparingLong(Registration::at));

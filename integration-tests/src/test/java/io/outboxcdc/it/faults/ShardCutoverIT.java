@@ -1,0 +1,118 @@
+package io.outboxcdc.it.faults;
+
+import io.outboxcdc.it.TestHome;
+import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.stack.ConnectRest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+/** New shards are started through Connect's REST API, without the checks of {@code deploy}. */
+@Tag("also-faults")
+class ShardCutoverIT extends PipelineTrials {
+
+    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final List<String> SHARDS = List.of("outbox_1_of_2", "outbox_2_of_2");
+
+    @Test
+    void newShardsNeverOvertakeTheEventsOfAFormerSlot() throws Exception {
+        splitWithAnEarlyStart();
+        mergeAfterAdvancingTheFormerSlots();
+    }
+
+    private void splitWithAnEarlyStart() throws Exception {
+        try (Trial trial = stack.trialWithoutLoad("shards started before the former slot drained")) {
+            stop("outbox");
+            FaultStack.write(stack.stack().postgres(), trial, 5);
+            prepare(2);
+            SHARDS.forEach(this::start);
+            awaitLogged("outbox_2_of_2: SHARD_CUTOVER_PENDING");
+            migrate("reshard_1_switch");
+            FaultStack.write(stack.stack().postgres(), trial, 5);
+            for (String shard : SHARDS) {
+                awaitLogged(shard + ": SHARD_CUTOVER_PENDING.* slot outbox ");
+            }
+            assertThat(trial.outstanding()).isEqualTo(40);
+
+            trial.hurt(() -> connect().resume("outbox"));
+
+            assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
+            stop("outbox");
+            await().atMost(SOON).ignoreExceptions().untilAsserted(() -> migrate("reshard_2_retire"));
+        }
+    }
+
+    private void mergeAfterAdvancingTheFormerSlots() throws Exception {
+        try (Trial trial = stack.trialWithoutLoad("former slots advanced")) {
+            SHARDS.forEach(this::stop);
+            FaultStack.write(stack.stack().postgres(), trial, 5);
+            prepare(1);
+            migrate("reshard_1_switch");
+            FaultStack.write(stack.stack().postgres(), trial, 5);
+            stack.execute(
+                    "SELECT pg_replication_slot_advance(slot_name, pg_current_wal_lsn()) FROM outbox_slot WHERE slot_name <> 'outbox'");
+
+            connect().deleteOffsets("outbox");
+            connect().resume("outbox");
+
+            awaitLogged("outbox: SHARD_CUTOVER_PENDING.* slot outbox_1_of_2 ");
+            assertThatThrownBy(() -> migrate("reshard_2_retire")).hasMessageContaining("outbox_1_of_2");
+            SHARDS.forEach(connect()::resume);
+            await().atMost(SOON)
+                    .until(() -> connect().status("outbox").toString().contains("SHARD_CUTOVER_GAP:"));
+            assertThat(trial.outstanding()).isEqualTo(40);
+        }
+    }
+
+    private void prepare(int shards) throws SQLException {
+        try (Connection connection = stack.stack().postgres().connect()) {
+            SqlScripts.inFolder(TestHome.path().resolve("sql"))
+                    .with("outbox.reshard", "on")
+                    .with("outbox.shards", String.valueOf(shards))
+                    .applyTo(connection);
+        }
+    }
+
+    private void migrate(String script) throws Exception {
+        stack.execute(Files.readString(TestHome.path().resolve("sql/migrations/" + script + ".sql")));
+    }
+
+    private void start(String shard) {
+        connect()
+                .put(
+                        shard,
+                        profile.configuration(
+                                Map.of("slot.name", shard, "publication.name", shard, "topic.prefix", shard)));
+    }
+
+    private void stop(String name) {
+        connect().stop(name);
+        await().atMost(SOON)
+                .until(() -> stack.text("SELECT active FROM pg_replication_slots WHERE slot_name = '" + name + "'")
+                        .equals("f"));
+    }
+
+    private void awaitLogged(String pattern) {
+        await(pattern)
+                .atMost(SOON)
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> Pattern.compile(pattern)
+                        .matcher(Files.readString(stack.worker().log()))
+                        .find());
+    }
+
+    private ConnectRest connect() {
+        return stack.stack().connect();
+    }
+}
