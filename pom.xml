@@ -875,6 +875,53 @@
 
   <profiles>
     <profile>
+      <!-- Fails a selection that runs no test. -->
+      <id>selection</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>selection-before</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${maven.multiModuleProjectDirectory}/dev/check-test-selection</executable>
+                  <arguments combine.self="override">
+                    <argument>before</argument>
+                    <argument>${it.test}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+              <execution>
+                <id>selection-after</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${maven.multiModuleProjectDirectory}/dev/check-test-selection</executable>
+                  <arguments combine.self="override">
+                    <argument>after</argument>
+                    <argument>${it.test}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>ci</id>
       <properties>
         <!-- .ci/run sets this to none when it has a Docker engine. -->

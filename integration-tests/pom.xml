@@ -275,6 +275,49 @@
 
   <profiles>
     <profile>
+      <!-- The part of the full tier that .ci/slice selects. With -DskipTests, only this runs. -->
+      <id>slice</id>
+      <activation>
+        <property>
+          <name>it.slice</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>slice</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <skipTests>false</skipTests>
+                  <test>${it.slice}</test>
+                  <groups>full</groups>
+                  <excludedGroups>ci | smoke | benchmark | docker | faults</excludedGroups>
+                  <runOrder>random</runOrder>
+                  <runOrderRandomSeed>${it.slice.seed}</runOrderRandomSeed>
+                  <reportNameSuffix>slice</reportNameSuffix>
+                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-slice.xml</summaryFile>
+                  <environmentVariables>
+                    <!-- Skips a test whose program CI does not install. -->
+                    <CI>false</CI>
+                  </environmentVariables>
+                  <systemPropertyVariables>
+                    <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- What needs a Docker engine: images and the compose file. -->
       <id>docker</id>
       <properties>

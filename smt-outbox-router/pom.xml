@@ -110,7 +110,6 @@
     <resources>
       <resource>
         <directory>src/main/resources</directory>
-        <filtering>true</filtering>
       </resource>
       <resource>
         <directory>..</directory>

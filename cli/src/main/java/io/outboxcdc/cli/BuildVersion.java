@@ -1,16 +1,13 @@
 package io.outboxcdc.cli;
 
+import io.outboxcdc.router.OutboxConverter;
 import picocli.CommandLine.IVersionProvider;
 
-import java.util.Optional;
-
-/** The version in the jar's manifest. */
+/** The product's version, which is that of the bundled plugin. */
 final class BuildVersion implements IVersionProvider {
 
     @Override
     public String[] getVersion() {
-        String version = Optional.ofNullable(BuildVersion.class.getPackage().getImplementationVersion())
-                .orElse("(run from class files)");
-        return new String[] {"outboxctl " + version};
+        return new String[] {"outboxctl " + new OutboxConverter().version()};
     }
 }

@@ -86,7 +86,7 @@ class ArtifactsIT {
         assertThat(shown.get(0))
                 .as("one transform, of this version")
                 .containsOnlyOnce("OutboxRouter")
-                .contains(TestHome.projectVersion());
+                .contains(TestHome.productVersion());
         assertThat(shown.get(1)).contains("dead.letter.topic");
         topics.await("outbox.event.installed", event, SOON);
     }

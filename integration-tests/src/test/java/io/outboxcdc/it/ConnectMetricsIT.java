@@ -32,7 +32,7 @@ import static org.awaitility.Awaitility.await;
  * The JMX exporter with our rules in a real worker, beside the slot monitor. What would break: a dashboard without data, and an
  * alert that can never fire, since a name in it is no metric's.
  */
-@Tag("ci")
+@Tag("full")
 class ConnectMetricsIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-@Tag("ci")
+@Tag("full")
 class DoctorCommandIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);

@@ -89,9 +89,9 @@ abstract class PipelineContract {
                                 "source",
                                 System.getProperty("debezium.version")),
                         new ConnectorPlugin(
-                                "io.outboxcdc.router.OutboxRouter", "transformation", TestHome.projectVersion()),
+                                "io.outboxcdc.router.OutboxRouter", "transformation", TestHome.productVersion()),
                         new ConnectorPlugin(
-                                "io.outboxcdc.router.OutboxConverter", "converter", TestHome.projectVersion()));
+                                "io.outboxcdc.router.OutboxConverter", "converter", TestHome.productVersion()));
     }
 
     @Test

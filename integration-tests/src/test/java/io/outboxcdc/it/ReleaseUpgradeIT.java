@@ -7,14 +7,17 @@ import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StartupProgress;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.apache.commons.io.FileUtils;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,10 +34,12 @@ import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A pipeline that release 0.1.0 installed and ran is upgraded one component at a time, in the order of the tests. */
+/** A pipeline that a release installed and ran is upgraded one component at a time, in the order of the tests. */
 @Tag("ci")
 @RequiresProgram({"git", "tar", "mvn"})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@ParameterizedClass
+@EnumSource(ReleasedBuild.class)
 class ReleaseUpgradeIT {
 
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -50,17 +55,23 @@ class ReleaseUpgradeIT {
     private static final List<UUID> events = new ArrayList<>();
 
     @TempDir
-    static Path folder;
+    static Path folders;
 
+    @Parameter
+    ReleasedBuild release;
+
+    private static Path folder;
     private static Path released;
     private static LocalStack stack;
     private static OutboxTable outbox;
     private static Topics topics;
     private static List<String> releasedObjects;
 
-    @BeforeAll
-    static void runTheRelease() throws Exception {
-        released = ReleasedBuild.home();
+    @BeforeParameterizedClassInvocation
+    static void runTheRelease(ReleasedBuild release) throws Exception {
+        released = release.home();
+        folder = Files.createDirectory(folders.resolve(release.name()));
+        events.clear();
         stack = LocalStack.start(
                 TestHome.options()
                         .withWorkerSettings(
@@ -78,7 +89,7 @@ class ReleaseUpgradeIT {
         assertEachEventArrivesOnce();
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     static void stop() {
         if (stack != null) {
             topics.close();
@@ -107,9 +118,11 @@ class ReleaseUpgradeIT {
                         "alert.OutboxSlotInactive.for=1s"));
         stack.connect().stop("outbox");
         long since;
+        List<String> keys;
         try (MonitorProcess monitor = MonitorProcess.start(released, configuration, folder.resolve("old.log"))) {
             since = await().atMost(SOON).until(() -> inactiveSince(monitor), time -> time > 0);
             await().atMost(SOON).untilAsserted(() -> assertThat(state).content().contains("SLOT_INACTIVE"));
+            keys = JsonKeys.of(json(monitor, "api/status"));
             monitor.stop();
         }
 
@@ -117,18 +130,24 @@ class ReleaseUpgradeIT {
             assertThat(await().atMost(SOON).until(() -> inactiveSince(monitor), time -> time > 0))
                     .as(monitor.log())
                     .isEqualTo(since);
+            assertThat(JsonKeys.of(json(monitor, "api/status"))).containsAll(keys);
         }
     }
 
     @Test
     @Order(2)
     void thePluginResumesFromTheStoredOffsetAndConfiguration() throws Exception {
+        // Only a running connector has a stored task configuration.
+        stack.connect().resume("outbox");
+        assertEachEventArrivesOnce();
+        String releasedVersion = routerVersion();
         stack.connectProcess().stop();
         events.add(outbox.insert(OutboxRow.of("order")));
 
         installPlugin(TestHome.path());
         stack.connectProcess().start();
-        stack.connect().resume("outbox");
+
+        assertThat(routerVersion()).isNotEqualTo(releasedVersion);
 
         assertEachEventArrivesOnce();
         VerifyRun verify = VerifyRun.of(stack, folder);
@@ -187,6 +206,25 @@ class ReleaseUpgradeIT {
 
     @Test
     @Order(5)
+    void theReleasedPluginTakesTheTaskBackAsInARollingUpgrade() throws Exception {
+        stack.connect().stop("outbox");
+        stack.connect().put("outbox", Files.readString(released.resolve(CONNECTOR_FILE)));
+        stack.connect().resume("outbox");
+        assertEachEventArrivesOnce();
+        stack.connectProcess().stop();
+        int logged = Files.readString(stack.connectProcess().log()).length();
+
+        installPlugin(released);
+        stack.connectProcess().start();
+
+        assertEachEventArrivesOnce();
+        // The released connector would replace a configuration on which its task has failed.
+        assertThat(Files.readString(stack.connectProcess().log()).substring(logged))
+                .doesNotContain("ClassNotFoundException", "Unable to find class");
+    }
+
+    @Test
+    @Order(6)
     void theRelayRecoversABatchFromItsNote() throws Exception {
         stack.connect().delete("outbox");
         await().atMost(SOON).until(outbox::slotIsFree);
@@ -213,7 +251,7 @@ class ReleaseUpgradeIT {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void aNewInstallationHasEveryReleasedSqlObject() throws Exception {
         StackReset.removeConnectors(stack.connect());
         StackReset.apply(stack);
@@ -255,13 +293,25 @@ class ReleaseUpgradeIT {
     }
 
     private static long inactiveSince(MonitorProcess monitor) throws Exception {
-        try (InputStream detail = monitor.url().resolve("api/detail").toURL().openStream()) {
-            for (JsonNode alert : new ObjectMapper().readTree(detail).path("alerts")) {
-                if (alert.path("name").asText().equals("OutboxSlotInactive")) {
-                    return alert.path("since").asLong();
-                }
+        for (JsonNode alert : json(monitor, "api/detail").path("alerts")) {
+            if (alert.path("name").asText().equals("OutboxSlotInactive")) {
+                return alert.path("since").asLong();
             }
         }
         return 0;
+    }
+
+    private static JsonNode json(MonitorProcess monitor, String path) throws Exception {
+        try (InputStream body = monitor.url().resolve(path).toURL().openStream()) {
+            return new ObjectMapper().readTree(body);
+        }
+    }
+
+    private static String routerVersion() {
+        return stack.connect().plugins().stream()
+                .filter(plugin -> plugin.className().endsWith(".OutboxRouter"))
+                .findFirst()
+                .orElseThrow()
+                .version();
     }
 }

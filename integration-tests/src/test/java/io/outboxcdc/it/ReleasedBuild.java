@@ -1,46 +1,68 @@
 package io.outboxcdc.it;
 
+import org.apache.commons.io.FileUtils;
+
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Release 0.1.0, built from git history, so that a test gets data that this release really stored. */
-final class ReleasedBuild {
+/** A release, built from git history, so that a test gets data that this release really stored. */
+enum ReleasedBuild {
+    V0_1_0("49f1ea1", "monitoring,polling-relay"),
+    V0_2_0("baea5e3", "cli,polling-relay");
 
-    private static final String COMMIT = "49f1ea1";
+    private final String commit;
+    private final String modules;
 
-    private ReleasedBuild() {}
+    ReleasedBuild(String commit, String modules) {
+        this.commit = commit;
+        this.modules = modules;
+    }
 
-    /** A checkout with the plugin, the monitor and the relay built. */
-    static Path home() throws IOException, InterruptedException {
-        Path home = TestHome.path().resolve("integration-tests/target/released-" + COMMIT);
+    /** A built checkout. A release never changes, so {@code OUTBOX_RELEASES} may name a folder that outlives this build. */
+    Path home() throws IOException, InterruptedException {
+        Path releases = Files.createDirectories(
+                TestHome.path().resolve(System.getenv().getOrDefault("OUTBOX_RELEASES", "integration-tests/target")));
+        Path home = releases.resolve("released-" + commit);
+        // Another test JVM may be building it.
+        try (FileChannel file = FileChannel.open(
+                        releases.resolve(commit + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                FileLock unused = file.lock()) {
+            if (Files.notExists(home.resolve("built"))) {
+                build(home);
+            }
+        }
+        return home;
+    }
+
+    private void build(Path home) throws IOException, InterruptedException {
         Map<String, String> variables = Map.of(
                 "COMMIT",
-                COMMIT,
+                commit,
+                "MODULES",
+                modules,
                 "TARGET",
                 home.toString(),
                 "REPOSITORY",
                 System.getProperty("maven.repository"),
                 "MAVEN_OPTS",
                 "-XX:TieredStopAtLevel=1");
-        if (Files.notExists(home.resolve("built"))) {
-            assumeTrue(
-                    Shell.run("git cat-file -t $COMMIT || true", variables)
-                            .strip()
-                            .equals("commit"),
-                    "Commit " + COMMIT + " is not in this checkout. Run: git fetch --unshallow");
-            Shell.run("""
-                    mkdir -p "$TARGET"
-                    git archive $COMMIT | tar x -C "$TARGET"
-                    cd "$TARGET"
-                    unset MAVEN_PROJECTBASEDIR
-                    mvn -B -q -Dmaven.repo.local="$REPOSITORY" -Dquick -Dmaven.test.skip \\
-                        -pl monitoring,polling-relay -am package
-                    touch built""", variables);
-        }
-        return home;
+        assumeTrue(
+                Shell.run("git cat-file -t $COMMIT || true", variables).strip().equals("commit"),
+                "Commit " + commit + " is not in this checkout. Run: git fetch --unshallow");
+        FileUtils.deleteDirectory(home.toFile());
+        Shell.run("""
+                mkdir -p "$TARGET"
+                git archive $COMMIT | tar xm -C "$TARGET"
+                cd "$TARGET"
+                unset MAVEN_PROJECTBASEDIR
+                mvn -B -q -Dmaven.repo.local="$REPOSITORY" -Dquick -Dmaven.test.skip -Dlibrary.skip -pl $MODULES -am package
+                touch built""", variables);
     }
 }

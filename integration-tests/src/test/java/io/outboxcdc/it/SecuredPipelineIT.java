@@ -32,7 +32,7 @@ import static org.awaitility.Awaitility.await;
 /** What would break: a page on security that leaves out a right, or a program that cannot enter a cluster that it secures. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @RequiresProgram("openssl")
-@Tag("ci")
+@Tag("full")
 class SecuredPipelineIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);

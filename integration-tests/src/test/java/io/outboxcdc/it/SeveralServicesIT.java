@@ -43,7 +43,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Three services from {@code outboxctl init}, one for each format, on one server, one worker and one monitor. */
-@Tag("ci")
+@Tag("full")
 @SuppressWarnings("NullAway.Init") // before all tests
 class SeveralServicesIT {
 

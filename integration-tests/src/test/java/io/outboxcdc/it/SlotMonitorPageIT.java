@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 /** The page in a real browser on a live pipeline. CI has a Chromium; whoever has none sees the tests skipped. */
-@Tag("ci")
+@Tag("full")
 class SlotMonitorPageIT {
 
     private static final int PHONE_WIDTH = 360;

@@ -1,5 +1,6 @@
 package io.outboxcdc.it;
 
+import io.outboxcdc.router.OutboxConverter;
 import io.outboxcdc.stack.StackOptions;
 
 import java.nio.file.Path;
@@ -15,6 +16,11 @@ public final class TestHome {
 
     public static String projectVersion() {
         return System.getProperty("outbox.version");
+    }
+
+    /** What the programs report, as opposed to the version in file names. */
+    public static String productVersion() {
+        return new OutboxConverter().version();
     }
 
     /** For a stack of the test's own, which takes the place of an idle shared one. */

@@ -1,31 +1,10 @@
 package io.outboxcdc.router;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.util.Properties;
-
-/** The version that the build has written into the jar. */
+/** The version that Connect's plugin list and {@code outboxctl --version} show. */
 final class RouterVersion {
 
-    static final String VALUE = read();
+    /** Independent of the Maven version, which users' builds and scripts name in coordinates and archive paths. */
+    static final String VALUE = "0.3.0-SNAPSHOT";
 
     private RouterVersion() {}
-
-    private static String read() {
-        Properties properties = new Properties();
-        try (InputStream file = RouterVersion.class.getResourceAsStream("router.properties")) {
-            if (file != null) {
-                properties.load(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot read router.properties beside " + RouterVersion.class.getName(), e);
-        }
-        String version = properties.getProperty("version", "");
-        if (version.isBlank() || version.startsWith("$")) {
-            throw new IllegalStateException("The jar of " + RouterVersion.class.getName()
-                    + " holds no router.properties with a version; build it with Maven.");
-        }
-        return version;
-    }
 }

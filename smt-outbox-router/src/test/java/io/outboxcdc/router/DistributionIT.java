@@ -22,11 +22,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 class DistributionIT {
 
     private static final Path TARGET = Path.of("target");
+    private static final String DOCUMENTED_JAR = "smt-outbox-router-0.1.0-SNAPSHOT.jar";
     private static final String FOLDER = "debezium-connector-postgres/";
 
     @Test
     void theJarHoldsOurClassesAndTheTwoInterfacesThatOlderWorkersLack() throws IOException {
-        Map<String, byte[]> jar = read(zip(file("smt-outbox-router-" + RouterVersion.VALUE + ".jar")));
+        Map<String, byte[]> jar = read(zip(file(DOCUMENTED_JAR)));
 
         assertThat(jar.keySet().stream().filter(name -> name.endsWith(".class")))
                 .contains("io/outboxcdc/router/OutboxRouter.class")
@@ -38,12 +39,11 @@ class DistributionIT {
                 .isEqualTo("io.outboxcdc.router.OutboxRouter");
         assertThat(text(jar, "META-INF/services/org.apache.kafka.connect.storage.Converter"))
                 .isEqualTo("io.outboxcdc.router.OutboxConverter");
-        assertThat(text(jar, "io/outboxcdc/router/router.properties")).isEqualTo("version=" + RouterVersion.VALUE);
     }
 
     @Test
     void bothArchivesHoldTheConnectorsFolderWithOurJarInIt() throws IOException {
-        byte[] jar = Files.readAllBytes(file("smt-outbox-router-" + RouterVersion.VALUE + ".jar"));
+        byte[] jar = Files.readAllBytes(file(DOCUMENTED_JAR));
 
         assertThatConnectorHolds(jar, read(zip(file("smt-outbox-router-*-plugin.zip"))));
         assertThatConnectorHolds(jar, read(tar(file("smt-outbox-router-*-plugin.tar.gz"))));

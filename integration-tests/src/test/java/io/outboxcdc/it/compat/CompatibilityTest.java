@@ -3,15 +3,18 @@ package io.outboxcdc.it.compat;
 import io.outboxcdc.monitor.serve.View;
 import io.outboxcdc.relay.serve.Counts;
 import io.outboxcdc.service.ReadOnlyServer.Site;
+import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -22,11 +25,16 @@ class CompatibilityTest {
 
     @Test
     void everyReleasedNameStillExists() throws Exception {
-        List<String> released = Files.readAllLines(Path.of("src/test/resources/released/surface.txt"));
+        List<String> released = new ArrayList<>();
+        for (File release : FileUtils.listFiles(new File("src/test/resources/released"), new String[] {"txt"}, false)) {
+            released.addAll(Files.readAllLines(release.toPath()));
+        }
 
         Set<String> current = PublicSurface.of(Path.of(".."));
-        // The baseline of the next release.
-        Files.write(Path.of("target/surface.txt"), current);
+        // What the next release adds.
+        Files.write(
+                Path.of("target/surface.txt"),
+                current.stream().filter(line -> !released.contains(line)).toList());
 
         assertThat(released).isNotEmpty();
         assertThat(released.stream().filter(line -> !current.contains(line)))

@@ -8,11 +8,13 @@ import io.outboxcdc.monitor.metric.Metric;
 import io.outboxcdc.relay.config.RelayOption;
 import io.outboxcdc.relay.serve.RelayMetric;
 import io.outboxcdc.router.OutboxRouter;
+import org.apache.commons.io.FileUtils;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.PluginMetrics;
 import org.junit.platform.commons.support.ReflectionSupport;
 import picocli.CommandLine;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Proxy;
@@ -30,8 +32,14 @@ import java.util.stream.Stream;
 final class PublicSurface {
 
     private final SortedSet<String> lines = new TreeSet<>();
-    private final JavaClasses libraries =
-            new ClassFileImporter().importPackages("io.outboxcdc.client", "io.outboxcdc.router", "io.outboxcdc.stack");
+    private final JavaClasses libraries = new ClassFileImporter()
+            .importPackages(
+                    "io.outboxcdc.admin",
+                    "io.outboxcdc.service",
+                    "io.outboxcdc.sql",
+                    "io.outboxcdc.client",
+                    "io.outboxcdc.router",
+                    "io.outboxcdc.stack");
 
     private PublicSurface() {}
 
@@ -41,6 +49,14 @@ final class PublicSurface {
         surface.addCommand(new CommandLine(Outboxctl.class, new UnusedCommands()));
         surface.addRouter();
         surface.addServices();
+        surface.addFindingCodes(home);
+        for (String module : List.of("outbox-spring-boot-starter", "outbox-spring-boot-test")) {
+            surface.add("javap", JavapSignatures.of(home.resolve(module + "/target/classes")));
+        }
+        surface.addMatches(
+                "option spring",
+                home.resolve("outbox-spring-boot-starter/target/classes/META-INF/spring-configuration-metadata.json"),
+                "\"name\": \"(\\S+)\"");
         Path monitoring = home.resolve("monitoring");
         surface.addMatches("alert", monitoring.resolve("prometheus/outbox-slot-alerts.yml"), "- alert: (\\S+)");
         surface.addMatches("alert", monitoring.resolve("prometheus/outbox-connect-alerts.yml"), "- alert: (\\S+)");
@@ -102,6 +118,21 @@ final class PublicSurface {
                 Stream.of(Metric.values())
                         .map(metric -> metric.queryName() + " " + metric.of().labels()));
         add("metric relay", Stream.of(RelayMetric.values()).map(RelayMetric::queryName));
+    }
+
+    /** Codes are string literals, in the sources that use the checks' package. */
+    private void addFindingCodes(Path home) throws IOException {
+        try (Stream<Path> modules = Files.list(home)) {
+            for (Path sources : modules.map(module -> module.resolve("src/main/java"))
+                    .filter(Files::isDirectory)
+                    .toList()) {
+                for (File source : FileUtils.listFiles(sources.toFile(), new String[] {"java"}, true)) {
+                    if (Files.readString(source.toPath()).contains("io.outboxcdc.admin.check")) {
+                        addMatches("finding", source.toPath(), "\"([A-Z]+(?:_[A-Z0-9]+)+|KAFKA|DATABASE)\"");
+                    }
+                }
+            }
+        }
     }
 
     private void addMatches(String kind, Path file, String regex) throws IOException {

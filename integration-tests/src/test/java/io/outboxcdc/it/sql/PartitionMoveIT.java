@@ -135,11 +135,19 @@ class PartitionMoveIT extends EachPostgresVersion {
     void appliedAgainWhenTheOldTableIsGoneItDoesNothing() throws Exception {
         prepare();
         swap();
-        database.run("DROP TABLE outbox_unpartitioned");
+        database.run("DROP TABLE outbox_unpartitioned", Events.INSERT);
+        String state = """
+                SELECT concat_ws(' ', oid, relname, relacl) FROM pg_class WHERE relnamespace = 'public'::regnamespace
+                UNION ALL SELECT p::text FROM pg_publication_rel p
+                UNION ALL SELECT p::text FROM outbox_partition p
+                UNION ALL SELECT o::text FROM outbox o ORDER BY 1""";
+        List<String> before = database.query(state);
 
         swap();
 
+        assertThat(database.query(state)).isEqualTo(before);
         database.run(Events.INSERT);
+        assertThat(upkeep.confirmAll()).isEqualTo(2);
     }
 
     /** It would go on with the old table, which is closed. */
