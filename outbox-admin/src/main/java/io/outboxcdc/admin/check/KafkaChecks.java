@@ -5,6 +5,7 @@ import io.outboxcdc.admin.model.Pipeline;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Whether the brokers can create the pipeline's topics and complete its transactions. */
@@ -19,8 +20,17 @@ final class KafkaChecks {
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
         collisions(pipeline, facts.kafka().map(KafkaCluster::topicNames).orElse(Set.of()), out);
+        Optional<Boolean> guarded = pipeline.usesOutboxConnector()
+                ? facts.deployed().flatMap(Facts.Connector::deliveryGuard)
+                : Optional.of(false);
+        if (pipeline.usesOutboxConnector() && !guarded.orElse(true)) {
+            out.warn(
+                    "DELIVERY_GUARD_UNAVAILABLE",
+                    "the task could not install its delivery guard, so it does not detect stalled topics or topic limits",
+                    "Use Apache Kafka Connect 3.7 to 4.3. The worker's log has the cause.");
+        }
         facts.kafka().ifPresent(kafka -> {
-            transactions(pipeline, kafka, out.on("brokers"));
+            transactions(pipeline, kafka, guarded, out.on("brokers"));
             TopicChecks.run(pipeline, kafka, out);
         });
         String key = "producer.override.max.request.size";
@@ -39,16 +49,25 @@ final class KafkaChecks {
     }
 
     /** Reported for every connector: a worker with exactly-once enabled runs every connector in transactions. */
-    private static void transactions(Pipeline pipeline, KafkaCluster kafka, Findings out) {
+    private static void transactions(Pipeline pipeline, KafkaCluster kafka, Optional<Boolean> guarded, Findings out) {
         String atLeastOnce = "workers with exactly.once.source.support=disabled and the at-least-once configuration.";
-        // OutboxConnector avoids the race by flushing the producer before each commit.
-        if (kafka.transactionVersion() >= 2 && !pipeline.usesOutboxConnector()) {
+        // The guard avoids the race by flushing the producer before each commit.
+        if (kafka.transactionVersion() >= 2 && !guarded.orElse(false)) {
+            // Unknown is normal before the first offset, and a task that requires the guard does not run without it.
+            boolean atRisk = guarded.isPresent()
+                    || pipeline.settings()
+                            .text("delivery.guard.required")
+                            .filter("false"::equalsIgnoreCase)
+                            .isPresent();
             out.add(
-                    pipeline.requiresExactlyOnce() ? Finding.Level.WARNING : Finding.Level.INFO,
+                    atRisk && pipeline.requiresExactlyOnce() ? Finding.Level.WARNING : Finding.Level.INFO,
                     "TRANSACTION_VERSION",
                     "the brokers use transaction.version=" + kafka.transactionVersion()
                             + ": with exactly-once, a race in the producer's commit can hang the task and duplicate events",
-                    "Use io.outboxcdc.router.OutboxConnector, transaction.version=1, or " + atLeastOnce);
+                    guarded.isEmpty()
+                            ? "No offset confirms the delivery guard, which prevents it. Run outboxctl doctor once the current plugin streams."
+                            : "Use io.outboxcdc.router.OutboxConnector with its delivery guard, transaction.version=1, or "
+                                    + atLeastOnce);
         }
         if (kafka.metadataLevel() >= METADATA_4_3 && kafka.metadataLevel() <= METADATA_4_4) {
             out.warn(

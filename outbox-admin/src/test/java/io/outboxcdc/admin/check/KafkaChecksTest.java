@@ -2,6 +2,7 @@ package io.outboxcdc.admin.check;
 
 import io.outboxcdc.admin.kafka.KafkaCluster;
 import io.outboxcdc.admin.model.ConnectorSettings;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -21,6 +23,7 @@ class KafkaChecksTest {
     private final Map<String, String> broker =
             new HashMap<>(Map.of("default.replication.factor", "3", "message.max.bytes", "1048588"));
     private int transactions = 1;
+    private Optional<Boolean> guarded = Optional.of(true);
     private int metadata = 29;
     private Set<String> names = Set.of();
 
@@ -47,7 +50,7 @@ class KafkaChecksTest {
     }
 
     @Test
-    void warnsOfTransactionVersionTwoOnlyWithTheStockConnector() {
+    void warnsOfTransactionVersionTwoWithTheStockConnector() {
         transactions = 2;
 
         assertThat(findings()).isEmpty();
@@ -114,6 +117,27 @@ class KafkaChecksTest {
                 .contains(tuple("TOPIC_MISSING", "new topic outbox.dead-letter"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "2, true, false, ''",
+        "2, false, false, DELIVERY_GUARD_UNAVAILABLE=WARNING TRANSACTION_VERSION=WARNING",
+        "1, false, false, DELIVERY_GUARD_UNAVAILABLE=WARNING",
+        "2, , true, TRANSACTION_VERSION=INFO",
+        "2, , false, TRANSACTION_VERSION=WARNING",
+        "1, , true, ''"
+    })
+    void onlyAConfirmedGuardHidesTheCommitRace(
+            int version, @Nullable Boolean state, boolean required, String expected) {
+        transactions = version;
+        guarded = Optional.ofNullable(state);
+
+        assertThat(findings("delivery.guard.required=" + required).stream()
+                        .map(finding -> finding.code() + "=" + finding.severity())
+                        .sorted()
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(expected);
+    }
+
     private void topic(String name, int replicas, Map<String, String> settings) {
         topics.put(name, new KafkaCluster.Topic(1, replicas, new ConnectorSettings(settings)));
         names = topics.keySet();
@@ -121,6 +145,8 @@ class KafkaChecksTest {
 
     private List<Finding> findings(String... changes) {
         KafkaCluster kafka = new KafkaCluster(3, metadata, transactions, new ConnectorSettings(broker), names, topics);
-        return Checks.run(Shipped.with(changes), new Facts("outbox", List.of(), Optional.empty(), Optional.of(kafka)));
+        Facts.Connector deployed = new Facts.Connector("outbox", "RUNNING", "", Shipped.with(changes), guarded);
+        return Checks.run(
+                deployed.pipeline(), new Facts("outbox", List.of(deployed), Optional.empty(), Optional.of(kafka)));
     }
 }
