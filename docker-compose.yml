@@ -276,6 +276,24 @@ services:
     healthcheck: *reaches-both
     mem_limit: 512m
 
+  # With the profile recovery: repairs a lost slot whenever that is lossless, and otherwise logs why not.
+  slot-recovery:
+    <<: *service
+    image: ${MONITOR_IMAGE}
+    profiles: [recovery]
+    # Not on the connector, whose deployment fails while the slot is lost.
+    depends_on:
+      postgres: {condition: service_healthy}
+    environment:
+      # In production, use a member of outbox_owner with REPLICATION.
+      JDBC_URL: jdbc:postgresql://postgres:5432/shop?user=postgres
+      PGPASSWORD: ${POSTGRES_PASSWORD}
+      CONNECT_URL: http://connect:8083
+      KAFKA_BOOTSTRAP_SERVERS: kafka:9092
+    command: [outboxctl, slot, recover, --watch]
+    healthcheck: *reaches-both
+    mem_limit: 512m
+
 volumes:
   postgres:
   kafka:

@@ -96,7 +96,7 @@ class SlotRecoverIT extends OperatedPipeline {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Stopping", "Deleting", "Recreating", "Replayed", "Verifying"})
+    @ValueSource(strings = {"Stopping", "Deleting", "Recreating", "Reinserting", "Advancing", "Replayed", "Verifying"})
     void aRerunCompletesAKilledRecovery(String step) throws Exception {
         OutboxRow row = OutboxRow.of(step);
         UUID before = delivered(row);
@@ -129,7 +129,13 @@ class SlotRecoverIT extends OperatedPipeline {
                     .until(() -> outbox.text("SELECT count(*) FROM pg_locks WHERE mode = 'ShareRowExclusiveLock'")
                             .equals("1"));
             pipeline.stack().connect().resume(NAME);
-            await().atMost(SOON).until(() -> outbox.slotIsRead(NAME));
+            await().atMost(SOON)
+                    .until(() -> pipeline.stack()
+                            .connect()
+                            .status(NAME)
+                            .orElseThrow()
+                            .state()
+                            .equals("RUNNING"));
         }
 
         assertThat(recovery.awaitExit(SOON)).as(recovery.everything()).isEqualTo(1);

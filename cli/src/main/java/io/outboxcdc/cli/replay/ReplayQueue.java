@@ -28,7 +28,7 @@ public final class ReplayQueue {
     private static final String CREATE = """
             CREATE TEMPORARY TABLE again (target int, id text, ambiguous_id boolean, aggregate_type text, aggregate_id text,
                 created_at timestamptz, committed timestamptz, written timestamptz, serial bigint, nth bigint, place tid,
-                from_relid oid, data text, refusal text) ON COMMIT DROP""";
+                from_relid oid, commit_time timestamptz, marked boolean, data text, refusal text) ON COMMIT DROP""";
 
     /** The id guards against a position that was reused since the row was selected. */
     private static final String LOAD = """
@@ -57,6 +57,22 @@ public final class ReplayQueue {
     /** Rows are moved, not copied: a copy would look like a writer's retry next time. */
     private static final String DELETE =
             "DELETE FROM %s AS event USING again WHERE event.tableoid = again.from_relid AND event.ctid = again.place";
+
+    /**
+     * A deletion overwrites a row's command number even if it is rolled back, so one statement per row preserves the order among
+     * equal times. Rows of partitions are left to {@link #DELETE}, because each statement would visit every partition.
+     */
+    private static final String DELETE_IN_ORDER = """
+            <<replay>> DECLARE
+                queued tid;
+            BEGIN
+                FOR queued IN SELECT place FROM again WHERE from_relid = %s::regclass ORDER BY %s LOOP
+                    DELETE FROM ONLY %s AS event WHERE event.ctid = replay.queued;
+                END LOOP;
+            END""";
+
+    private static final String ANY_LEFT =
+            "SELECT count(*) > 0 FROM %s AS event JOIN again ON event.tableoid = again.from_relid AND event.ctid = again.place";
 
     /** A row that was written after the discard is a new attempt, and a letter cannot tell apart the rows that share an id. */
     private static final String REMOVE_DISCARDED = """
@@ -91,7 +107,7 @@ public final class ReplayQueue {
             RowOrder order = new RowOrder(outbox, commitTimes);
             Sql.execute(
                     connection,
-                    "INSERT INTO again SELECT %s, %s, %s, %s, %s, %s, %s, tableoid FROM %s AS event WHERE %s"
+                    "INSERT INTO again SELECT %s, %s, %s, %s, %s, %s, %s, tableoid, %s, (%s) IS TRUE FROM %s AS event WHERE %s"
                             .formatted(
                                     outboxes.indexOf(outbox),
                                     outbox.idText(),
@@ -100,6 +116,8 @@ public final class ReplayQueue {
                                     outbox.text(ColumnRole.KEY),
                                     source.newCreatedAt(),
                                     order.values(),
+                                    order.commitTime(),
+                                    ReplayMarker.isOnRow(outbox),
                                     source.name(),
                                     condition.apply(order)));
         }
@@ -149,10 +167,13 @@ public final class ReplayQueue {
             }
         }
         Sql.execute(connection, "DELETE FROM again WHERE data IS NULL");
-        for (MappedTable outbox : outboxes) {
-            RowWriter writer = new RowWriter(outbox, writers.size());
+        while (writers.size() < outboxes.size()) {
+            RowWriter writer = new RowWriter(outboxes.get(writers.size()), writers.size());
             writer.prepare(connection);
             writers.add(writer);
+        }
+        for (RowWriter writer : writers) {
+            writer.markRejected(connection);
         }
         return new Queries(connection)
                 .list(
@@ -163,11 +184,26 @@ public final class ReplayQueue {
     /** Deletes the loaded rows and inserts them again in their order. */
     public void move() throws SQLException {
         for (EventTable source : sources) {
-            Sql.execute(connection, DELETE.formatted(source.name()));
+            delete(source.name());
         }
         Sql.execute(connection, KEEP_TIMES_IN_ORDER);
         Sql.execute(connection, KEEP_KEYS_APART);
         RowWriter.write(connection, writers);
+    }
+
+    private void delete(String table) throws SQLException {
+        Sql.execute(
+                connection,
+                "DO " + Sql.literal(DELETE_IN_ORDER.formatted(Sql.literal(table), RowOrder.COLUMNS, table)));
+        Sql.execute(connection, DELETE.formatted(table));
+        if (Sql.isTrue(connection, ANY_LEFT.formatted(table))) {
+            throw new SQLException("a trigger or rule on " + table + " skipped the deletion of a row to replay");
+        }
+    }
+
+    /** Empties the queue for another round in the same transaction. */
+    public void clear() throws SQLException {
+        Sql.execute(connection, "TRUNCATE again");
     }
 
     public long size() throws SQLException {

@@ -40,6 +40,13 @@ public record RowOrder(MappedTable table, boolean commitTimes) {
         return "(greatest(%s, %s) < %s) IS NOT TRUE".formatted(latest, committed(), Sql.timestamp(time));
     }
 
+    /** The time of the row's own commit; NULL if the server does not know it, or the row comes from a dump. */
+    String commitTime() {
+        return commitTimes
+                ? "CASE WHEN (%s < %s) IS NOT TRUE THEN %s END".formatted(written(), TABLE_CREATED, COMMIT_TIME)
+                : "NULL";
+    }
+
     private String written() {
         return table.time().orElse("NULL::timestamptz");
     }

@@ -39,6 +39,9 @@ record RowWriter(MappedTable outbox, int target) {
             BEGIN
                 FOR event IN SELECT * FROM again ORDER BY %s LOOP
                     CASE event.target %s END CASE;
+                    IF NOT FOUND THEN
+                        RAISE EXCEPTION 'a trigger or rule skipped the insertion of event %%', event.id;
+                    END IF;
                 END LOOP;
             END""";
 
@@ -54,7 +57,7 @@ record RowWriter(MappedTable outbox, int target) {
         Sql.execute(connection, "DO " + Sql.literal(WRITE.formatted(RowOrder.COLUMNS, cases)));
     }
 
-    /** Checks that rows can be moved, and marks the queued rows that the outbox would reject. */
+    /** Checks that rows can be moved. */
     void prepare(Connection connection) throws SQLException {
         String table = outbox.id().sql();
         List<String> keys = Sql.texts(connection, FOREIGN_KEYS, table);
@@ -70,17 +73,25 @@ record RowWriter(MappedTable outbox, int target) {
                 "CREATE TEMPORARY TABLE shape_%s ON COMMIT DROP AS SELECT %s FROM %s WITH NO DATA"
                         .formatted(target, names(), table));
         Sql.execute(connection, "EXPLAIN " + insert(table, "queued") + " FROM again AS queued, " + fields("queued"));
-        String trial = "pg_temp.trial_" + target;
         Sql.execute(
                 connection,
                 ("CREATE TEMPORARY TABLE %s (LIKE %s INCLUDING CONSTRAINTS INCLUDING DEFAULTS"
                                 + " INCLUDING IDENTITY INCLUDING GENERATED) ON COMMIT DROP")
-                        .formatted(trial, table));
+                        .formatted(trial(), table));
+    }
+
+    /** Marks the queued rows that the outbox would reject. */
+    void markRejected(Connection connection) throws SQLException {
         Sql.execute(
                 connection,
                 "DO "
-                        + Sql.literal(
-                                TRY.formatted(insert(trial, "queued"), fields("queued"), target, insertEvent(trial))));
+                        + Sql.literal(TRY.formatted(
+                                insert(trial(), "queued"), fields("queued"), target, insertEvent(trial()))));
+        Sql.execute(connection, "TRUNCATE " + trial());
+    }
+
+    private String trial() {
+        return "pg_temp.trial_" + target;
     }
 
     private String insertEvent(String table) {

@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.replay.RowOrder;
+import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.cli.verify.Arrivals;
 
 import java.sql.Connection;
@@ -27,7 +28,7 @@ final class ArrivedIds {
                         bool_or(seen.id IS NULL OR shared.id IS NOT NULL OR ambiguous_id)
                             OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY %s) AS behind_gap
                     FROM again LEFT JOIN (SELECT id, bool_or(delivered) AS delivered FROM pg_temp.arrived
-                        WHERE id IN (SELECT id FROM again) GROUP BY id) AS seen
+                        WHERE delivered IS NOT NULL AND id IN (SELECT id FROM again) GROUP BY id) AS seen
                         ON seen.id = again.id
                     LEFT JOIN (SELECT id FROM (%s) AS every_row WHERE id IN (SELECT id FROM again) GROUP BY id HAVING count(*) > 1) AS shared
                         ON shared.id = again.id) AS event
@@ -53,7 +54,7 @@ final class ArrivedIds {
                 PreparedStatement insert = connection.prepareStatement(
                         "INSERT INTO pg_temp.arrived SELECT * FROM unnest(?::text[], ?::boolean[])")) {
             statement.execute("DROP TABLE IF EXISTS pg_temp.arrived");
-            statement.execute("CREATE TEMPORARY TABLE arrived (id text, delivered boolean)");
+            createIfAbsent(connection);
             ArrivedIds ids = new ArrivedIds(insert);
             List<String> topics = arrivals.since(since, ids::add);
             ids.flush();
@@ -64,11 +65,28 @@ final class ArrivedIds {
         }
     }
 
+    /** {@code delivered} is false for a dead letter, and NULL for an event that is only known to be in the slot. */
+    static void createIfAbsent(Connection connection) throws SQLException {
+        Sql.execute(
+                connection,
+                "CREATE TEMPORARY TABLE IF NOT EXISTS arrived (id text, delivered boolean, in_kafka boolean DEFAULT true)");
+    }
+
+    /** Adds the ids of {@link SlotContents}, which count as delivered if the slot keeps its position. */
+    static void accountForSlot(Connection connection, boolean keepsPosition) throws SQLException {
+        // Kafka's record of a row that outboxctl replay has reinserted may be the original.
+        Sql.execute(
+                connection,
+                "DELETE FROM pg_temp.arrived WHERE id IN (SELECT id FROM again JOIN held USING (target, id) WHERE marked)");
+        Sql.execute(
+                connection,
+                "INSERT INTO pg_temp.arrived SELECT id, " + (keepsPosition ? "true" : "NULL") + ", false FROM held");
+        Sql.execute(connection, "ANALYZE pg_temp.arrived");
+    }
+
     /** Takes what need not be sent out of the table {@code again}; {@code ids} queries the ids of all rows. */
     static void leaveOut(Connection connection, String ids) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            // Nobody else analyses a temporary table, and writers wait for this plan.
-            statement.execute("ANALYZE again (id)");
             statement.execute(LEAVE_OUT.formatted(RowOrder.COLUMNS, ids));
         }
     }

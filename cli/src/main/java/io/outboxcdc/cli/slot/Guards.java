@@ -28,6 +28,7 @@ public final class Guards {
     public static List<String> problems(String name, Situation situation, Deed deed, Loss loss) {
         List<String> problems = new ArrayList<>(ofTarget(name, situation, deed, loss));
         if (situation.slot().map(Slot::logical).orElse(true)) {
+            offsetAhead(situation).ifPresent(problems::add);
             problems.addAll(unlessIdle(name, situation));
             if (deed instanceof Deed.Recreate) {
                 situation
@@ -105,14 +106,18 @@ public final class Guards {
                 .filter(named -> !named.equals(database))
                 .ifPresent(named -> problems.add("connector " + reader.name() + " reads database " + named + ", not "
                         + database + ". Check --connector and --jdbc-url."));
-        situation
-                .delivered()
-                .filter(offset -> offset.isAfter(situation.server().end()))
-                .ifPresent(offset -> problems.add("connector " + reader.name() + " has stored offset " + offset
-                        + ", and the WAL of this server ends at "
-                        + situation.server().end()
-                        + ": it reads another server, or this one was restored. Find out which, or delete the offset: DELETE"
-                        + " /connectors/" + reader.name() + "/offsets"));
+    }
+
+    private static Optional<String> offsetAhead(Situation situation) {
+        return situation
+                .reader()
+                .flatMap(reader -> reader.delivered()
+                        .filter(offset -> offset.isAfter(situation.server().end()))
+                        .map(offset -> "connector " + reader.name() + " has stored offset " + offset
+                                + ", and the WAL of this server ends at "
+                                + situation.server().end()
+                                + ": it reads another server, or this one was restored. After a restore, run outboxctl slot recover, or delete the offset: DELETE"
+                                + " /connectors/" + reader.name() + "/offsets"));
     }
 
     private void slot(Deed deed) {

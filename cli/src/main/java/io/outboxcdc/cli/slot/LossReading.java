@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.slot.Situation.Slot;
+import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.monitor.core.StoredOffset;
 
@@ -12,6 +13,7 @@ import java.sql.Statement;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Counts what a deed would lose, by decoding the WAL that the slot has not delivered, as its reader would. The slot is not
@@ -23,6 +25,9 @@ public final class LossReading {
 
     private static final int MOST_CHANGES = 100_000;
     private static final String AT_MOST = "60s";
+    /** A missing publication, text that cannot be converted, and a missing WAL file. Other errors may pass. */
+    private static final Set<String> PERMANENT = Set.of("42704", "22021", "22P05", "58P01");
+
     private static final String QUERY_CANCELED = "57014";
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
     private static final String CONNECTION_EXCEPTION = "08";
@@ -71,6 +76,24 @@ public final class LossReading {
                     .orElse(undelivered.isNone() ? MEANWHILE : undelivered);
         }
         return undelivered(situation, deed);
+    }
+
+    /** Whether decoding the first changes of an idle slot fails in a way that no retry can fix. */
+    boolean isUndecodable(Situation situation) throws SQLException {
+        try {
+            Sql.execute(
+                    connection,
+                    "SELECT count(*) FROM pg_logical_slot_peek_binary_changes(?, NULL, " + MOST_CHANGES
+                            + ", 'proto_version', '1', 'publication_names', quote_ident(?))",
+                    name,
+                    situation.publication().orElseThrow());
+            return false;
+        } catch (SQLException e) {
+            if (PERMANENT.contains(String.valueOf(e.getSQLState()))) {
+                return true;
+            }
+            throw e;
+        }
     }
 
     private Loss undelivered(Situation situation, Deed deed) throws SQLException {

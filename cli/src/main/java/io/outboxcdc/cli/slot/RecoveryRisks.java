@@ -25,15 +25,30 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
             SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END FROM pg_class, aclexplode(relacl)
             WHERE oid = ?::regclass AND privilege_type IN ('DELETE', 'TRUNCATE') AND grantee <> relowner""";
 
+    /** A recreated slot is a failover slot, unless the old one was not. */
+    private static final String UNAVAILABLE_STANDBYS = """
+            SELECT name FROM regexp_split_to_table(lower(current_setting('synchronized_standby_slots', true)), '[[:space:],"]+') AS name
+            WHERE name <> '' AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = name AND active)
+                AND NOT EXISTS (SELECT FROM pg_replication_slots s WHERE slot_name = ? AND to_jsonb(s) ->> 'failover' = 'false')""";
+
+    /** Reading or advancing a failover slot waits for these standbys indefinitely. */
+    static List<String> unavailableStandbys(Connection connection, String slot) throws SQLException {
+        return Sql.texts(connection, UNAVAILABLE_STANDBYS, slot).stream()
+                .map(standby -> "synchronized_standby_slots names " + standby
+                        + ", which no standby is reading, so the slot could deliver nothing."
+                        + " Start that standby, or remove it from the setting and reload.")
+                .toList();
+    }
+
     /** A replay that is not published would release the rows to retention without delivering them. */
-    List<String> blockers() throws SQLException {
+    List<String> blockers(String slot) throws SQLException {
         Catalog catalog = new CatalogReader(connection).read(pipeline);
         boolean inserts = catalog.publication()
                 .filter(found -> found.operations().contains("insert"))
                 .isPresent();
         boolean viaRoot =
                 catalog.publication().filter(Catalog.Publication::viaRoot).isPresent();
-        List<String> blockers = new ArrayList<>();
+        List<String> blockers = new ArrayList<>(unavailableStandbys(connection, slot));
         for (CatalogTable table : catalog.tables()) {
             boolean routed = viaRoot || table.leaves().stream().allMatch(leaf -> pipeline.isOutbox(leaf.id()));
             boolean logged = table.leaves().stream().allMatch(CatalogTable.Relation::logged);

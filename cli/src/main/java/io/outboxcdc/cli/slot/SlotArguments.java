@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,7 @@ final class SlotArguments {
 
     /** For a deed that sends nothing again. */
     int run(Function<Situation, Deed> wanted) throws InterruptedException {
-        return run(wanted, Optional.empty());
+        return run(wanted, Optional.empty(), Duration.ZERO);
     }
 
     /**
@@ -83,12 +84,13 @@ final class SlotArguments {
      * @param arrivals what need not be sent again; empty where Kafka is not asked
      * @return the exit code
      */
-    int run(Function<Situation, Deed> wanted, Optional<Kafka> arrivals) throws InterruptedException {
+    int run(Function<Situation, Deed> wanted, Optional<Kafka> arrivals, Duration maxWritePause)
+            throws InterruptedException {
         checkConfirmation();
         PostgresAddress address = database.address();
         Optional<Situation.Reader> reader = reader();
         OutboxTables tables = new OutboxTables(
-                reader.map(each -> connector.pipeline())
+                reader.map(each -> connector.get().pipeline())
                         .filter(pipeline -> !pipeline.routers().isEmpty()),
                 tableNames);
         try (Connection connection = address.connect()) {
@@ -114,16 +116,16 @@ final class SlotArguments {
                     && recreate.sendAgainSince().isPresent()) {
                 Instant since = recreate.sendAgainSince().get();
                 Redelivery redelivery =
-                        new Redelivery(connection, slot, found.server().oldestOpen(), tables.selected(connection));
+                        new Redelivery(connection, slot, found.server().oldestOpen(), tables, maxWritePause);
                 Optional<List<String>> topics = arrivals.isEmpty()
                         ? Optional.empty()
                         : Optional.of(redelivery.leaveOut(arrivals.get().arrivals(tables, connection), since));
                 Redelivery.Rehearsal rehearsal = redelivery.rehearse(since);
-                report.sendsAgain(rehearsal, topics);
+                report.sendsAgain(rehearsal, topics, maxWritePause);
                 tables.connector().filter(Pipeline::takesSnapshot).ifPresent(pipeline -> report.warn(Guards.SNAPSHOT));
                 refuses = !rehearsal.refused().isEmpty();
                 replay = Optional.of(
-                        () -> redelivery.perform(since, found.publication().orElseThrow(), address));
+                        () -> redelivery.perform(since, found.publication().orElseThrow(), address, report::progress));
             }
             if (confirm == null) {
                 report.dryRun(deed, found, !loss.isNone() || refuses);
@@ -136,7 +138,7 @@ final class SlotArguments {
             }
             SlotChange change = new SlotChange(slot, slotDatabase, this::reader, report);
             if (deed instanceof Deed.Recreate) {
-                change.awaitOpenTransactions(connection);
+                SlotChange.awaitOpenTransactions(connection, slot, report::progress);
             }
             change.apply(deed, found, loss, replay);
             report.done(deed, slotDatabase.read(reader), loss);
@@ -168,7 +170,7 @@ final class SlotArguments {
             throw UsageError.of(
                     command, "--table requires --without-connector. Otherwise the connector names the tables.");
         }
-        return withoutConnector ? Optional.empty() : Optional.of(connector.read());
+        return withoutConnector ? Optional.empty() : Optional.of(connector.get().read());
     }
 
     private void refuse(Situation found, Deed deed, Loss loss) {

@@ -2,6 +2,7 @@ package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.slot.Situation.Reader;
+import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.monitor.core.Gap;
 
 import java.sql.Connection;
@@ -9,6 +10,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -21,7 +23,7 @@ record SlotChange(String slot, SlotDatabase database, Supplier<Optional<Reader>>
 
     /** The replay that follows the recreation of a slot. */
     interface Replay {
-        long run() throws SQLException;
+        Redelivery.Result run() throws SQLException;
     }
 
     static void refuse(String slot, List<String> problems) {
@@ -30,8 +32,12 @@ record SlotChange(String slot, SlotDatabase database, Supplier<Optional<Reader>>
         }
     }
 
-    void awaitOpenTransactions(Connection connection) throws SQLException, InterruptedException {
-        List<String> open = OpenTransactions.await(connection, OPEN_TRANSACTIONS, report::waitsFor);
+    static void awaitOpenTransactions(Connection connection, String slot, Consumer<String> progress)
+            throws SQLException, InterruptedException {
+        List<String> open = OpenTransactions.await(
+                connection,
+                OPEN_TRANSACTIONS,
+                names -> progress.accept("Waiting for open transactions to end: " + String.join(", ", names) + "."));
         if (!open.isEmpty()) {
             refuse(
                     slot,
@@ -41,31 +47,32 @@ record SlotChange(String slot, SlotDatabase database, Supplier<Optional<Reader>>
         }
     }
 
-    /** Returns the number of replayed events. */
-    long apply(Deed deed, Situation found, Loss loss, Optional<Replay> replay) throws SQLException {
+    void apply(Deed deed, Situation found, Loss loss, Optional<Replay> replay) throws SQLException {
         // Minutes may have passed since the first check.
         Situation now = database.read(connector.get());
         refuse(slot, Guards.problems(slot, now, deed, loss));
         database.log(deed, found, loss);
         if (replay.isEmpty()) {
             database.perform(deed, now, loss);
-            return 0;
+            return;
         }
         report.replaces();
-        long events;
         try {
             database.perform(deed, now, loss);
-            events = replay.get().run();
+            Redelivery.Result result = replay.get().run();
+            database.register(found.publication().orElseThrow());
+            report.progress(SlotReport.replayed(result));
         } catch (SQLException e) {
-            throw new CommandFailure(
-                    "The recovery of slot " + slot + " is incomplete, and no event was replayed: " + e.getMessage()
-                            + resumed()
-                            + "\nThe events are still in the outbox. Keep the connector stopped and rerun the command.",
-                    e);
+            throw incomplete(slot, e, connector);
         }
-        report.sentAgain(events);
         checkOffset();
-        return events;
+    }
+
+    static CommandFailure incomplete(String slot, SQLException cause, Supplier<Optional<Reader>> connector) {
+        return new CommandFailure(
+                "The recovery of slot " + slot + " is incomplete: " + Sql.firstLine(cause) + resumed(connector)
+                        + "\nThe events are still in the outbox. Keep the connector stopped and rerun the command.",
+                cause);
     }
 
     /** A connector that ran before the replay has an offset that the slot has passed. One that starts after it reads all of the replay. */
@@ -85,7 +92,7 @@ record SlotChange(String slot, SlotDatabase database, Supplier<Optional<Reader>>
         reader.filter(each -> !each.isStopped()).ifPresent(report::resumed);
     }
 
-    private String resumed() {
+    private static String resumed(Supplier<Optional<Reader>> connector) {
         try {
             return connector
                     .get()

@@ -66,14 +66,22 @@ public final class SlotDatabase {
 
     /** Writes what is about to be done into the WAL and, where {@code sql/} has made it, into {@code outbox_slot_log}. */
     public void log(Deed deed, Situation situation, Loss loss) throws SQLException {
+        log(
+                deed.word(),
+                situation,
+                deed instanceof Deed.Advance advance ? Optional.of(advance.to()) : Optional.empty(),
+                loss);
+    }
+
+    void log(String action, Situation situation, Optional<Lsn> target, Loss loss) throws SQLException {
         String from =
                 situation.slot().flatMap(Slot::confirmed).map(Lsn::toString).orElse(null);
-        String to = deed instanceof Deed.Advance advance ? advance.to().toString() : null;
+        String to = target.map(Lsn::toString).orElse(null);
         try (PreparedStatement message = connection.prepareStatement("SELECT pg_logical_emit_message(true, ?,"
                 + " json_build_object('action', ?::text, 'slot', ?::text, 'by', session_user, 'from', ?::text,"
                 + " 'to', ?::text, 'lost', ?::text)::text)")) {
             message.setString(1, LOG_PREFIX);
-            set(message, 2, deed, from, to, loss);
+            set(message, 2, action, from, to, loss);
             message.execute();
         }
         for (TableId outbox : outboxes) {
@@ -82,17 +90,50 @@ public final class SlotDatabase {
                     && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'INSERT')", log.sql())) {
                 try (PreparedStatement row = connection.prepareStatement("INSERT INTO " + log.sql()
                         + " (action, slot_name, from_lsn, to_lsn, lost) VALUES (?, ?, ?::pg_lsn, ?::pg_lsn, ?)")) {
-                    set(row, 1, deed, from, to, loss);
+                    set(row, 1, action, from, to, loss);
                     row.execute();
                 }
             }
         }
     }
 
+    /** Whether the audit log says that an unattended recovery has stopped the connector and not resumed it. */
+    boolean hasUnattendedStop() throws SQLException {
+        for (TableId outbox : outboxes) {
+            TableId log = Sql.related(outbox, "slot_log");
+            // An operator who has advanced or dropped the slot since then has taken over.
+            if (Sql.exists(connection, log, "to_lsn")
+                    && Sql.isTrue(
+                            connection,
+                            "SELECT action = 'stop' FROM " + log.sql()
+                                    + " WHERE slot_name = ? AND action IN ('stop', 'resume', 'advance', 'drop') ORDER BY logged_at DESC LIMIT 1",
+                            name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void recordUnattendedStop(boolean stopped) throws SQLException {
+        if (hasUnattendedStop() != stopped) {
+            log(stopped ? "stop" : "resume", read(Optional.empty()), Optional.empty(), Loss.NONE);
+        }
+    }
+
+    /** Ends a pending replay: retention and the task trust the slot from its current position. */
+    public void register(String publication) throws SQLException {
+        registry.register(publication);
+    }
+
     private void set(
-            PreparedStatement statement, int first, Deed deed, @Nullable String from, @Nullable String to, Loss loss)
+            PreparedStatement statement,
+            int first,
+            String action,
+            @Nullable String from,
+            @Nullable String to,
+            Loss loss)
             throws SQLException {
-        statement.setString(first, deed.word());
+        statement.setString(first, action);
         statement.setString(first + 1, name);
         statement.setString(first + 2, from);
         statement.setString(first + 3, to);

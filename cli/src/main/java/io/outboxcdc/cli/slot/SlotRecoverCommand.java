@@ -8,15 +8,22 @@ import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Confirmation;
+import io.outboxcdc.cli.console.Interruption;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.cli.verify.CannotVerifyException;
+import io.outboxcdc.cli.verify.Report;
 import io.outboxcdc.cli.verify.VerifyOptions;
+import io.outboxcdc.cli.verify.VerifyProgress;
 import io.outboxcdc.stack.PostgresAddress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,14 +33,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 
 /** Recovers a pipeline from a lost slot in one command. */
 @Command(
         name = "recover",
         description = {
-            "Recovers from a lost, missing or advanced slot: stops the connector, compares the outbox with Kafka, recreates the slot,"
-                    + " replays the missing events in order, resumes the connector and verifies.",
-            "Writers block during the replay. Safe to interrupt and rerun. Needs REPLICATION and the privileges of the outbox's owner."
+            "Recovers from a lost, missing or advanced slot, a restore or a failover: stops the connector, compares the outbox with Kafka,"
+                    + " replays the missing events in order, resumes the connector and verifies. A usable slot is never dropped.",
+            "Safe to interrupt and rerun. Needs REPLICATION and the privileges of the outbox's owner."
         },
         footer = {"Example:", "  outboxctl slot recover --connector billing --yes"},
         exitCodeListHeading = "Exit codes:%n",
@@ -70,8 +78,7 @@ final class SlotRecoverCommand implements Callable<Integer> {
             names = "--since",
             paramLabel = "TIME",
             converter = TimeOption.class,
-            description =
-                    "Replay only events written since this time (default: all that Kafka lacks, including those that topic retention has deleted).")
+            description = "Replay only events written since this time (default: all that Kafka lacks).")
     private @Nullable Instant since;
 
     @Option(names = "--accept-loss", description = "Proceed even if some events may not be recoverable.")
@@ -84,33 +91,136 @@ final class SlotRecoverCommand implements Callable<Integer> {
             description = "How long to wait for delivery when verifying (default: ${DEFAULT-VALUE}).")
     private Duration wait = Duration.ZERO;
 
+    @Option(
+            names = "--removed-records",
+            paramLabel = "ACTION",
+            description =
+                    "replay or skip the rows whose records may have been compacted, expired or hidden by ACLs (default: skip those"
+                            + " that were provably delivered, and refuse if there are others).")
+    private RecoveryOptions.@Nullable Removed removed;
+
+    @Mixin
+    private WritePauseOption writePause = new WritePauseOption();
+
+    @Option(
+            names = "--watch",
+            description =
+                    "Run as a service: recover the connector or its shards whenever that is lossless, and otherwise report why not.")
+    private boolean watch;
+
+    @Option(
+            names = "--interval",
+            paramLabel = "DURATION",
+            defaultValue = "5s",
+            description = "Time between the checks of --watch (default: ${DEFAULT-VALUE}).")
+    private Duration interval = Duration.ZERO;
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    private final Interruption interruption;
+
+    SlotRecoverCommand(Interruption interruption) {
+        this.interruption = interruption;
+    }
+
     @Override
     public Integer call() throws InterruptedException {
+        RecoveryOptions options = new RecoveryOptions(
+                Optional.ofNullable(since), acceptLoss, Optional.ofNullable(removed), writePause.limit(), watch);
+        checkWatchOptions();
         PostgresAddress address = database.address();
         Properties client = kafka.client();
-        Pipeline pipeline = connector.pipeline();
+        if (watch) {
+            return watch(options, name -> target(address, client, connector.named(name)));
+        }
+        RecoveryTarget target = target(address, client, connector.get());
+        try (Connection connection = RecoverySession.open(address, Duration.ZERO)) {
+            Sql.lockSession(connection, target.lockName());
+            return recover(new RecoveryPlanner(connection, target, options, new VerifyProgress(output.text())));
+        } catch (SQLException | CannotVerifyException e) {
+            String cause = e instanceof SQLException sql ? Sql.firstLine(sql) : e.getMessage();
+            throw new CommandFailure("Cannot recover slot " + target.slot() + " in " + address + ": " + cause, e);
+        }
+    }
+
+    private int recover(RecoveryPlanner planner) throws SQLException, InterruptedException {
+        RecoveryPlanner.Planned planned = planner.plan(false);
+        RecoveryPlan plan = planned.plan();
+        RecoveryReport report = new RecoveryReport(output);
+        SlotChange.refuse(planner.target().slot(), plan.blockers());
+        report.plan(planner.target(), planned);
+        if (plan.action() == RecoveryPlan.Action.NONE) {
+            return output.finish("nothing-to-do", 0);
+        }
+        if (confirmation.isDryRun()) {
+            output.say("Dry run: nothing was changed.");
+            return output.finish("dry-run", 0);
+        }
+        SlotChange.refuse(planner.target().slot(), plan.refusals());
+        confirmation.require();
+        SlotRecovery recovery = new SlotRecovery(planner, output::say);
+        Optional<Redelivery.Result> replay = recovery.apply(plan);
+        output.say("Verifying.");
+        if (!recovery.awaitTask()) {
+            output.say("The task is not reading the slot yet, so delivery cannot be verified. Run outboxctl doctor.");
+            return report.undecided(replay);
+        }
+        Report findings = new Report();
+        return report.verified(planner.target(), replay, planner.verify(findings), findings);
+    }
+
+    private int watch(RecoveryOptions options, Function<String, RecoveryTarget> targets) throws InterruptedException {
+        VerifyProgress progress = new VerifyProgress(output.text());
+        RecoveryService service = new RecoveryService(
+                connector.get(),
+                targets,
+                listener -> new SlotWatcher(options, interval, progress, listener),
+                new RecoveryReport(output)::update);
+        interruption.endsInOrder();
+        do {
+            service.checkAll();
+        } while (!interruption.await(interval));
+        return 0;
+    }
+
+    private void checkWatchOptions() {
+        if (watch && (acceptLoss || since != null || removed == RecoveryOptions.Removed.SKIP)) {
+            throw UsageError.of(
+                    command, "--watch never risks a loss. Remove --accept-loss, --since and --removed-records=skip.");
+        }
+        if (watch && confirmation.isDryRun()) {
+            throw UsageError.of(command, "--watch cannot be combined with --dry-run.");
+        }
+        if (!watch && command.commandLine().getParseResult().hasMatchedOption("--interval")) {
+            throw UsageError.of(command, "--interval requires --watch.");
+        }
+        if (interval.compareTo(Duration.ofMillis(100)) < 0 || interval.compareTo(Duration.ofHours(1)) > 0) {
+            throw UsageError.of(command, "--interval must be between 100ms and 1h.");
+        }
+    }
+
+    private RecoveryTarget target(PostgresAddress address, Properties client, SlotConnector reader) {
+        Pipeline pipeline = reader.pipeline();
         if (pipeline.routers().isEmpty()
                 || pipeline.slot().isEmpty()
                 || pipeline.publication().isEmpty()) {
             throw new CommandFailure(
-                    "Connector " + connector.name()
+                    "Connector " + reader.name()
                             + " must use pgoutput and an outbox router, and name its slot and publication without a config provider.");
         }
         OutboxTables tables = OutboxTables.of(Optional.of(pipeline));
-        String name = slot == null ? tables.slot() : slot;
-        VerifyOptions scope = VerifyOptions.of(
-                address.jdbcUrl(),
-                tables,
-                Optional.empty(),
-                List.of(name),
-                client,
-                topics.topics(tables.connector()),
-                wait);
-        try (Connection connection = address.connect()) {
-            return new SlotRecovery(connection, address, connector, scope, output)
-                    .run(Optional.ofNullable(since), acceptLoss, confirmation);
-        } catch (SQLException | CannotVerifyException e) {
-            throw new CommandFailure("Cannot recover slot " + name + " in " + address + ": " + e.getMessage(), e);
-        }
+        List<String> slots = List.of(slot == null ? tables.slot() : slot);
+        return new RecoveryTarget(
+                address,
+                reader,
+                VerifyOptions.of(
+                        address.jdbcUrl(),
+                        tables,
+                        Optional.empty(),
+                        slots,
+                        client,
+                        topics.topics(tables.connector()),
+                        wait));
     }
 }

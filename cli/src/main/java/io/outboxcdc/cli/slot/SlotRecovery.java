@@ -1,208 +1,147 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.CommandOutput;
-import io.outboxcdc.cli.console.Confirmation;
-import io.outboxcdc.cli.tables.MappedTable;
-import io.outboxcdc.cli.tables.Sql;
-import io.outboxcdc.cli.verify.Arrivals;
-import io.outboxcdc.cli.verify.Report;
-import io.outboxcdc.cli.verify.Verification;
-import io.outboxcdc.cli.verify.VerifyOptions;
-import io.outboxcdc.cli.verify.VerifyProgress;
-import io.outboxcdc.cli.verify.VerifyResult;
-import io.outboxcdc.client.ledger.Finding.Kind;
-import io.outboxcdc.client.ledger.Tally;
-import io.outboxcdc.monitor.core.Gap;
-import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.cli.console.TerminalText;
+import io.outboxcdc.cli.slot.RecoveryFacts.ConnectorStatus;
+import io.outboxcdc.cli.slot.RecoveryPlan.Action;
 
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/** The steps of {@code slot recover}. It keeps no state: a rerun derives what is left from the database, Connect and Kafka. */
+/**
+ * Applies a {@link RecoveryPlan}. The caller holds the target's lock. The replay stays pending until the last change, so after an
+ * interruption a new plan covers what is left.
+ */
 final class SlotRecovery {
     /** Covers the default {@code wal_sender_timeout}, after which the server disconnects a dead client. */
     private static final Duration SLOT_RELEASE = Duration.ofSeconds(70);
 
-    private enum Need {
-        NOTHING,
-        RESUME,
-        RECREATE
-    }
+    private static final Duration TASK_START = Duration.ofSeconds(70);
+    private static final long POLL_MILLIS = 250;
 
-    private record Plan(Redelivery redelivery, Redelivery.Rehearsal rehearsal, List<String> losses) {}
-
-    private final Connection connection;
-    private final PostgresAddress address;
-    private final ConnectorArgument connector;
-    private final VerifyOptions scope;
-    private final CommandOutput output;
-    private final String slot;
-    private final List<MappedTable> tables;
+    private final RecoveryPlanner planner;
+    private final SlotConnector connector;
     private final SlotDatabase database;
-    private final SlotReport report;
-    private final RecoveryRisks risks;
+    private final String slot;
+    private final Consumer<String> progress;
 
-    SlotRecovery(
-            Connection connection,
-            PostgresAddress address,
-            ConnectorArgument connector,
-            VerifyOptions scope,
-            CommandOutput output)
-            throws SQLException {
-        this.connection = connection;
-        this.address = address;
-        this.connector = connector;
-        this.scope = scope;
-        this.output = output;
-        this.slot = scope.slots().get(0);
-        this.tables = scope.tables().selected(connection);
-        this.database = new SlotDatabase(
-                connection, slot, tables.stream().map(MappedTable::id).toList());
-        this.report = new SlotReport(output.text(), slot);
-        this.risks = new RecoveryRisks(connection, scope.tables().pipeline());
+    SlotRecovery(RecoveryPlanner planner, Consumer<String> progress) throws SQLException {
+        this.planner = planner;
+        this.connector = planner.target().connector();
+        this.database = planner.target().database(planner.connection());
+        this.slot = planner.target().slot();
+        this.progress = progress;
     }
 
-    int run(Optional<Instant> since, boolean acceptLoss, Confirmation confirmation)
-            throws SQLException, InterruptedException {
-        // The monitor recognizes a running recovery by this lock.
-        Sql.lockSession(connection, "slot recover " + slot);
-        Situation found = database.read(Optional.of(connector.read()));
-        report.found(address, found);
-        output.put("slot", slot);
-        output.put("replayed", 0);
-        SlotChange.refuse(slot, Guards.beforeRecovery(slot, found));
-        Need need = need(found);
-        if (need == Need.NOTHING) {
-            output.say("Nothing to recover: the connector is reading the slot, and no event is known to be lost.");
-            return output.finish("nothing-to-do", 0);
+    /** Ends by resuming the connector. Returns the replay, if there was one. */
+    Optional<Redelivery.Result> apply(RecoveryPlan plan) throws SQLException, InterruptedException {
+        SlotChange.refuse(slot, plan.refusals());
+        Optional<Redelivery.Result> result = Optional.empty();
+        if (plan.action().replays()) {
+            // From here on retention deletes nothing.
+            database.registry().markReplayPending();
+            if (plan.options().unattended()) {
+                database.recordUnattendedStop(true);
+            }
+            stopConnector();
+            result = Optional.of(replay(planner.replan()));
+        } else if (plan.action() == Action.RESTART) {
+            // Unlike a restart request, this clears the old failure, so the next one is known to be new.
+            connector.client().stop(connector.name());
         }
-        Optional<Plan> plan = need == Need.RECREATE ? Optional.of(plan(found, since)) : Optional.empty();
-        if (plan.isEmpty()) {
-            output.say("The slot is intact. Only the connector needs to be resumed.");
-        }
-        if (confirmation.isDryRun()) {
-            output.say("Dry run: nothing was changed.");
-            return output.finish("dry-run", 0);
-        }
-        plan.ifPresent(each -> requireAccepted(each, acceptLoss));
-        confirmation.require();
-        boolean duplicates = plan.isPresent() && recreate(since, acceptLoss);
-        output.say("Resuming connector " + connector.name() + ".");
+        progress.accept("Resuming connector " + connector.name() + ".");
         connector.client().resume(connector.name());
-        return verify(duplicates);
+        database.recordUnattendedStop(false);
+        return result;
     }
 
-    private Need need(Situation found) throws InterruptedException {
-        Optional<Situation.Slot> usable = found.slot().filter(each -> !each.lost());
-        Situation.Reader reader = found.reader().orElseThrow();
-        if (usable.isEmpty() || found.server().owesEvents()) {
-            return Need.RECREATE;
+    /** Returns whether the task has started to read the slot, and fails with the cause if the task fails. */
+    boolean awaitTask() throws SQLException, InterruptedException {
+        long deadline = System.nanoTime() + TASK_START.toNanos();
+        while (System.nanoTime() < deadline) {
+            SlotConnector.Status status = connector.status();
+            if (status.state() == ConnectorStatus.FAILED) {
+                throw new CommandFailure("Slot " + slot + " was kept, but the task of connector " + connector.name()
+                        + " fails: " + TerminalText.line(status.failure()) + "\nFix that, then rerun the command.");
+            }
+            if (status.taskRuns()
+                    && database.read(Optional.empty())
+                            .slot()
+                            .flatMap(Situation.Slot::reader)
+                            .isPresent()) {
+                return true;
+            }
+            Thread.sleep(POLL_MILLIS);
         }
-        boolean running = reader.state().equals("RUNNING");
-        // A slot that nobody reads is trusted only if an offset or its registration shows that it was not replaced.
-        boolean continuous = reader.offset().isPresent()
-                ? Gap.between(usable.get().confirmed(), reader.offset()).isEmpty()
-                : usable.get().confirmed().equals(found.server().registered());
-        if (running ? usable.get().reader().isEmpty() : !continuous) {
-            return Need.RECREATE;
-        }
-        if (!running) {
-            return Need.RESUME;
-        }
-        Tally tally = compare(new Report()).tally();
-        if (tally.count(Kind.LOST) == 0 && tally.count(Kind.ON_THE_WAY) > 0) {
-            throw new CommandFailure(
-                    "Cannot tell yet whether " + tally.count(Kind.ON_THE_WAY) + " events are pending or lost: slot "
-                            + slot + " has not confirmed them. Retry with a longer --wait. Nothing was changed.");
-        }
-        return tally.count(Kind.LOST) > 0 ? Need.RECREATE : Need.NOTHING;
+        return false;
     }
 
-    private Plan plan(Situation found, Optional<Instant> since) throws SQLException, InterruptedException {
-        SlotChange.refuse(slot, risks.blockers());
-        Redelivery redelivery = new Redelivery(connection, slot, found.server().oldestOpen(), tables);
-        Arrivals arrivals = new Arrivals(
-                scope.client(), scope.tables().narrow(connection, scope.topics()), new VerifyProgress(output.text()));
-        Instant start = since.orElse(Instant.parse("0001-01-01T00:00:00Z"));
-        List<String> topics = redelivery.leaveOut(arrivals, start);
-        Redelivery.Rehearsal rehearsal = redelivery.rehearse(start);
-        report.sendsAgain(rehearsal, Optional.of(topics));
-        List<String> losses = new ArrayList<>(risks.possibleLosses(slot, tables));
-        since.ifPresent(time -> losses.add("events written before " + time + " are not replayed"));
-        if (!rehearsal.refused().isEmpty()) {
-            losses.add("the outbox rejects " + rehearsal.refused().size() + " events");
-        }
-        losses.forEach(loss -> output.say("  Possible loss (needs --accept-loss): " + loss + "."));
-        output.put("planned", rehearsal.events());
-        output.put("duplicates", rehearsal.repeats());
-        output.put("possible_losses", losses);
-        return new Plan(redelivery, rehearsal, losses);
-    }
-
-    private void requireAccepted(Plan plan, boolean acceptLoss) {
-        if (!plan.losses().isEmpty() && !acceptLoss) {
-            SlotChange.refuse(slot, List.of(String.join("; ", plan.losses()) + ". To proceed, pass --accept-loss."));
-        }
-    }
-
-    /** Returns whether events that Kafka already had were replayed. */
-    private boolean recreate(Optional<Instant> since, boolean acceptLoss) throws SQLException, InterruptedException {
-        // From here on retention deletes nothing, and a rerun knows that the work is unfinished.
-        database.registry().markReplayPending();
-        Situation stopped = stopConnector();
-        // The connector may have delivered more since the first plan.
-        Plan plan = plan(stopped, since);
-        requireAccepted(plan, acceptLoss);
-        SlotChange change = new SlotChange(slot, database, () -> Optional.of(connector.read()), report);
-        change.awaitOpenTransactions(connection);
-        SlotChange.refuse(slot, Guards.unlessIdle(slot, database.read(Optional.of(connector.read()))));
-        output.say("Deleting the connector's offsets.");
-        connector.client().deleteOffsets(connector.name());
-        Instant start = plan.rehearsal().earliest();
+    private Redelivery.Result replay(RecoveryPlanner.Planned planned) throws SQLException, InterruptedException {
+        RecoveryPlan plan = planned.plan();
+        SlotChange.refuse(slot, plan.refusals());
         Loss loss =
                 plan.losses().isEmpty() ? Loss.NONE : new Loss(0, Optional.empty(), String.join("; ", plan.losses()));
-        SlotChange.Replay replay =
-                () -> plan.redelivery().perform(start, stopped.publication().orElseThrow(), address);
-        output.put("replayed", change.apply(new Deed.Recreate(Optional.of(start)), stopped, loss, Optional.of(replay)));
-        return plan.rehearsal().repeats() > 0;
+        String publication = planned.situation().publication().orElseThrow();
+        if (plan.action() == Action.RECREATE) {
+            recreateSlot(planned.situation(), loss);
+        } else {
+            database.log("replay", planned.situation(), Optional.empty(), loss);
+        }
+        Redelivery.Result result;
+        try {
+            result = planned.redelivery()
+                    .orElseThrow()
+                    .perform(
+                            plan.options().start(),
+                            publication,
+                            planner.target().address(),
+                            progress);
+        } catch (SQLException e) {
+            throw SlotChange.incomplete(slot, e, () -> Optional.of(connector.read()));
+        }
+        progress.accept(SlotReport.replayed(result));
+        // Until now, the old offset has kept a resumed task from reading past the gap.
+        Situation.Reader reader = connector.read();
+        if (!reader.isStopped()) {
+            throw new CommandFailure("Connector " + reader.name() + " was resumed during the recovery. "
+                    + Guards.howToStop(reader) + " Then rerun the command.");
+        }
+        progress.accept("Deleting the connector's offsets.");
+        connector.client().deleteOffsets(connector.name());
+        database.register(publication);
+        return result;
     }
 
-    private Situation stopConnector() throws SQLException, InterruptedException {
-        output.say("Stopping connector " + connector.name() + ".");
+    private void recreateSlot(Situation planned, Loss loss) throws SQLException, InterruptedException {
+        SlotChange.awaitOpenTransactions(planner.connection(), slot, progress);
+        Situation now = database.read(Optional.of(connector.read()));
+        SlotChange.refuse(slot, Guards.unlessIdle(slot, now));
+        if (now.slot().isPresent() && !now.slot().equals(planned.slot())) {
+            SlotChange.refuse(
+                    slot, List.of("another session has created or moved it since the plan. Rerun the command."));
+        }
+        progress.accept("Recreating the slot.");
+        Deed recreate = new Deed.Recreate(Optional.empty());
+        database.log(recreate, now, loss);
+        database.perform(recreate, now, loss);
+    }
+
+    private void stopConnector() throws SQLException, InterruptedException {
+        progress.accept("Stopping connector " + connector.name() + ".");
         connector.client().stop(connector.name());
         long deadline = System.nanoTime() + SLOT_RELEASE.toNanos();
         while (true) {
-            Situation now = database.read(Optional.of(connector.read()));
-            List<String> problems = Guards.unlessIdle(slot, now);
+            List<String> problems = Guards.unlessIdle(slot, database.read(Optional.of(connector.read())));
             if (problems.isEmpty()) {
-                return now;
+                return;
             }
             if (System.nanoTime() > deadline) {
                 SlotChange.refuse(slot, problems);
             }
-            Thread.sleep(500);
+            Thread.sleep(POLL_MILLIS);
         }
-    }
-
-    private int verify(boolean duplicates) throws InterruptedException {
-        output.say("Verifying.");
-        Report findings = new Report();
-        VerifyResult result = compare(findings);
-        boolean atLeastOnce = duplicates || !scope.tables().pipeline().requiresExactlyOnce();
-        findings.print(output.text(), result, atLeastOnce);
-        VerifyResult.Verdict verdict = result.verdict(atLeastOnce);
-        output.put("verdict", verdict.text());
-        output.put("lost", result.tally().count(Kind.LOST));
-        return output.finish("recovered", verdict.exitCode());
-    }
-
-    private VerifyResult compare(Report findings) throws InterruptedException {
-        return new Verification(scope, new VerifyProgress(output.text()), findings).run();
     }
 }

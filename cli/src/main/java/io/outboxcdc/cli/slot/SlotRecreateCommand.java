@@ -37,7 +37,7 @@ final class SlotRecreateCommand implements Callable<Integer> {
             description =
                     "Replay the events written since this time, in order: 2026-11-30T12:00:00Z, or 2h for two hours ago. Use the time"
                             + " of the last delivered event minus your longest transaction. With --bootstrap-servers, events that Kafka"
-                            + " already has are skipped. Writers block during the replay.")
+                            + " already has are skipped.")
     private @Nullable String sendAgainSince;
 
     @Mixin
@@ -46,13 +46,16 @@ final class SlotRecreateCommand implements Callable<Integer> {
     @Mixin
     private TopicArguments topics = new TopicArguments();
 
+    @Mixin
+    private WritePauseOption writePause = new WritePauseOption();
+
     @Spec
     private CommandSpec command = CommandSpec.create();
 
     @Override
     public Integer call() throws InterruptedException {
         Deed deed = new Deed.Recreate(Optional.ofNullable(sendAgainSince).map(this::time));
-        return arguments.run(situation -> deed, arrivals());
+        return arguments.run(situation -> deed, arrivals(), writePause.limit());
     }
 
     private Optional<SlotArguments.Kafka> arrivals() {

@@ -9,6 +9,7 @@ import io.outboxcdc.monitor.core.Words;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +81,7 @@ final class SlotReport {
     }
 
     /** What is sent again when it is done; where no topics were read, all that the outbox has, delivered or not. */
-    void sendsAgain(Redelivery.Rehearsal rehearsal, Optional<List<String>> topics) {
+    void sendsAgain(Redelivery.Rehearsal rehearsal, Optional<List<String>> topics, Duration maxWritePause) {
         List<ReplayQueue.Refusal> refused = rehearsal.refused();
         line("  Replays " + rehearsal.events() + " events"
                 + topics.map(SlotReport::which).orElse(ALL_OF_THEM));
@@ -89,6 +90,22 @@ final class SlotReport {
                     + " of them. They follow a missing event of their aggregate, or an id that several"
                     + " rows share, and are duplicated so that the newest event comes last.");
         }
+        if (rehearsal.removed().delivered() > 0) {
+            line("  Skips " + rehearsal.removed().delivered()
+                    + " delivered events that Kafka no longer shows. --removed-records=replay includes them.");
+        }
+        if (rehearsal.removed().uncertain() > 0) {
+            line(
+                    "  " + rehearsal.removed().uncertain()
+                            + " rows may have been delivered and then removed from Kafka; --removed-records decides about them.");
+        }
+        List<String> referenced = rehearsal.sideEffects().referencedTables();
+        line("  Writers wait at most " + maxWritePause.toSeconds() + " s"
+                + (referenced.isEmpty()
+                        ? ", at the end of the replay."
+                        : TerminalText.line(". Because of a foreign key, the outbox and "
+                                + String.join(", ", referenced) + " are locked for the whole replay.")));
+        rehearsal.sideEffects().hooks().forEach(hook -> line("  The replay runs " + TerminalText.line(hook) + "."));
         if (!rehearsal.byCommit()) {
             line(
                     "  track_commit_timestamp is off, so they are ordered by creation time, or without one by generated id or transaction id."
@@ -109,9 +126,8 @@ final class SlotReport {
                 : ": those that are not in " + String.join(", ", topics) + ".";
     }
 
-    /** Whose transactions have to end first. */
-    void waitsFor(List<String> open) {
-        line("Waiting for open transactions to end: " + String.join(", ", open) + ".");
+    void progress(String step) {
+        line(step);
         out.flush();
     }
 
@@ -122,10 +138,21 @@ final class SlotReport {
         out.flush();
     }
 
-    /** What was sent again. */
-    void sentAgain(long events) {
-        line("Replayed " + events + " events.");
-        out.flush();
+    static String action(RecoveryPlan plan) {
+        return switch (plan.action()) {
+            case NONE -> "Nothing to recover: the connector is reading the slot, and no event is known to be lost.";
+            case RESUME -> "The slot is intact. Only the connector needs to be resumed.";
+            case RESTART -> "The slot is intact. Only the connector needs to be restarted.";
+            case REPLAY -> "The slot is usable and will be kept, but it may have skipped events.";
+            case RECREATE -> "The slot is missing or unusable and will be recreated.";
+        };
+    }
+
+    static String replayed(Redelivery.Result result) {
+        return "Replayed " + result.events() + " events."
+                + (result.advancedTo().isPresent()
+                        ? ""
+                        : " The slot holds changes that the outbox lacks, so it keeps its position and delivers its contents before the replayed events.");
     }
 
     /** How to do what was only looked at. */

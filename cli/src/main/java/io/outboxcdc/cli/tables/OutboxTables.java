@@ -109,13 +109,23 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
             return topics;
         }
         Set<String> names = new TreeSet<>();
-        for (MappedTable table : tables) {
+        topicsByType(connection).values().forEach(names::addAll);
+        return topics.only(names);
+    }
+
+    /** The topics that each aggregate type in the tables can be routed to. */
+    public Map<String, Set<String>> topicsByType(Connection connection) throws SQLException {
+        Map<String, Set<String>> routes = new LinkedHashMap<>();
+        for (MappedTable table : sharingIds(connection)) {
             for (String type : Sql.texts(
                     connection, "SELECT DISTINCT " + table.text(ColumnRole.AGGREGATE_TYPE) + " FROM " + table.name())) {
-                table.router().topicOf(type).ifPresent(topic -> names.addAll(EventTopics.renamed(pipeline(), topic)));
+                table.router()
+                        .topicOf(type)
+                        .ifPresent(topic -> routes.computeIfAbsent(type, key -> new TreeSet<>())
+                                .addAll(EventTopics.renamed(pipeline(), topic)));
             }
         }
-        return topics.only(names);
+        return routes;
     }
 
     /** The server resolves the name, so that the search path applies and a view or a single partition can be named. */

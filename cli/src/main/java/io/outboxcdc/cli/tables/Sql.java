@@ -86,12 +86,21 @@ public final class Sql {
     /** Keeps two runs of a command apart until the session ends. Waits briefly, because the session of a killed run can linger. */
     public static void lockSession(Connection connection, String command) throws SQLException, InterruptedException {
         long deadline = System.nanoTime() + Duration.ofSeconds(15).toNanos();
-        while (!isTrue(connection, "SELECT pg_try_advisory_lock(hashtextextended(?, 0))", "outboxctl " + command)) {
+        while (!tryLockSession(connection, command)) {
             if (System.nanoTime() > deadline) {
                 throw new CommandFailure("Another outboxctl " + command + " is running. Wait for it to finish.");
             }
             Thread.sleep(200);
         }
+    }
+
+    public static boolean tryLockSession(Connection connection, String command) throws SQLException {
+        return isTrue(connection, "SELECT pg_try_advisory_lock(hashtextextended(?, 0))", "outboxctl " + command);
+    }
+
+    /** An error without its details, which can quote a row. */
+    public static String firstLine(SQLException e) {
+        return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
     }
 
     /** The result of a query for names and counts. */
@@ -108,7 +117,7 @@ public final class Sql {
         SQLException cause = e.getNextException() == null ? e : e.getNextException();
         return new CommandFailure(
                 "Database " + address + ": "
-                        + String.valueOf(cause.getMessage()).lines().findFirst().orElse("")
+                        + firstLine(cause)
                         + ("42501".equals(cause.getSQLState()) ? ". " + privilegeAdvice : ""),
                 e);
     }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -52,6 +53,23 @@ public final class Arrivals {
                     .filter(name -> !eventTopics.deadLetters().contains(name))
                     .sorted()
                     .toList();
+        }
+    }
+
+    /** What each topic may have removed. Of the {@code expected} topics, those that ACLs hide count as wholly unreadable. */
+    public Map<String, TopicCleanup> cleanup(Set<String> expected) throws InterruptedException {
+        try (Topics topics = Topics.connect(client, eventTopics, false)) {
+            topics.ends();
+            Instant now = Instant.now();
+            Map<String, TopicCleanup> cleanup = TopicRetention.cleanup(topics, now);
+            for (String topic : expected) {
+                if (eventTopics.contains(topic) && !cleanup.containsKey(topic) && topics.isHidden(topic)) {
+                    cleanup.put(
+                            topic,
+                            new TopicCleanup(TopicCleanup.Compaction.UNKNOWN, Optional.of(now.plus(Retention.CLOCKS))));
+                }
+            }
+            return cleanup;
         }
     }
 

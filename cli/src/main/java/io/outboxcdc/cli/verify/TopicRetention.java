@@ -3,14 +3,17 @@ package io.outboxcdc.cli.verify;
 import io.outboxcdc.cli.topics.EventTopics;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
@@ -46,6 +49,29 @@ final class TopicRetention {
                         configs.get(partition.topic()),
                         now)));
         return retention;
+    }
+
+    /** By topic. Keeps compaction and expiry apart, and includes records that an operator has deleted. */
+    static Map<String, TopicCleanup> cleanup(Topics topics, Instant now) throws InterruptedException {
+        Map<TopicPartition, Long> beginnings = topics.beginnings();
+        Map<String, Config> configs = configs(topics);
+        Map<TopicPartition, OffsetAndTimestamp> firsts = topics.firstFrom(Instant.EPOCH, beginnings.keySet());
+        Map<String, TopicCleanup> cleanup = new HashMap<>();
+        beginnings.forEach((partition, beginning) -> {
+            TopicCleanup.Compaction compaction = Optional.ofNullable(configs.get(partition.topic()))
+                    .map(config -> config.get(TopicConfig.CLEANUP_POLICY_CONFIG))
+                    .map(policy -> policy.value().contains(TopicConfig.CLEANUP_POLICY_COMPACT)
+                            ? TopicCleanup.Compaction.ON
+                            : TopicCleanup.Compaction.OFF)
+                    .orElse(TopicCleanup.Compaction.UNKNOWN);
+            OffsetAndTimestamp first = firsts.get(partition);
+            Instant until = first == null ? now : Instant.ofEpochMilli(first.timestamp());
+            cleanup.merge(
+                    partition.topic(),
+                    new TopicCleanup(compaction, beginning > 0 ? Optional.of(until) : Optional.empty()),
+                    TopicCleanup::or);
+        });
+        return cleanup;
     }
 
     static TopicRetention of(EventTopics topics, Map<String, Retention> each) {

@@ -13,6 +13,9 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.Deserializer;
 
 import java.time.Duration;
@@ -123,6 +126,23 @@ final class Topics implements AutoCloseable {
             return ends;
         } catch (ExecutionException e) {
             throw new CannotVerifyException("Cannot read the end offsets of the topics: " + e.getCause(), e);
+        }
+    }
+
+    /** Whether ACLs deny describing the topic. Listings omit such a topic without an error. */
+    boolean isHidden(String topic) throws InterruptedException {
+        try (Admin admin = admin()) {
+            admin.describeTopics(List.of(topic)).allTopicNames().get();
+            return false;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TopicAuthorizationException) {
+                return true;
+            }
+            if (e.getCause() instanceof UnknownTopicOrPartitionException
+                    || e.getCause() instanceof InvalidTopicException) {
+                return false;
+            }
+            throw new CannotVerifyException("Cannot describe topic " + topic + ": " + e.getCause(), e);
         }
     }
 

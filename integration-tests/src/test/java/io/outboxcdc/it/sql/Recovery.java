@@ -7,11 +7,13 @@ import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.SlotDatabase;
 import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.it.DocumentedSql;
+import io.outboxcdc.stack.PostgresAddress;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +25,8 @@ final class Recovery {
 
     static final String CHANGES = "pg_logical_slot_peek_binary_changes('outbox', NULL, NULL, 'proto_version', '1',"
             + " 'publication_names', 'outbox') WHERE get_byte(data, 0) = ascii('I')";
+
+    static final Duration WRITE_PAUSE = Duration.ofSeconds(30);
 
     private Recovery() {}
 
@@ -41,23 +45,28 @@ final class Recovery {
     }
 
     static long recover(TestDatabase database, Instant since) throws SQLException {
-        try (Connection connection = database.connect();
-                Connection other = database.connect()) {
-            Situation found = new SlotDatabase(connection, "outbox").read(Optional.empty());
-            return recover(connection, other, found, since);
+        try (Connection connection = database.connect()) {
+            return recover(database, new SlotDatabase(connection, "outbox").read(Optional.empty()), since);
         }
     }
 
-    static long recover(Connection connection, Connection other, Situation found, Instant since) throws SQLException {
-        new SlotDatabase(connection, "outbox").perform(new Deed.Recreate(Optional.of(since)), found, Loss.NONE);
-        Redelivery redelivery = new Redelivery(
-                connection,
-                "outbox",
-                found.server().oldestOpen(),
-                OutboxTables.of(Optional.empty()).selected(connection));
-        long expected = redelivery.rehearse(since).events();
-        long sent = redelivery.perform(since, "outbox", other);
-        assertThat(sent).isGreaterThanOrEqualTo(expected);
-        return sent;
+    static long recover(TestDatabase database, Situation found, Instant since) throws SQLException {
+        try (Connection connection = database.connect()) {
+            SlotDatabase slot = new SlotDatabase(connection, "outbox");
+            Redelivery redelivery = new Redelivery(
+                    connection, "outbox", found.server().oldestOpen(), OutboxTables.of(Optional.empty()), WRITE_PAUSE);
+            long expected = redelivery.rehearse(since).events();
+            slot.perform(new Deed.Recreate(Optional.of(since)), found, Loss.NONE);
+            long sent = redelivery
+                    .perform(since, "outbox", address(database), step -> {})
+                    .events();
+            slot.register("outbox");
+            assertThat(sent).isGreaterThanOrEqualTo(expected);
+            return sent;
+        }
+    }
+
+    static PostgresAddress address(TestDatabase database) {
+        return PostgresAddress.parse(database.url("postgres"));
     }
 }

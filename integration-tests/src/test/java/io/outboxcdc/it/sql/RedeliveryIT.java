@@ -183,15 +183,13 @@ class RedeliveryIT extends EachPostgresVersion {
         database.run(event("1"));
         try (Connection writer = database.connect();
                 Statement insert = writer.createStatement();
-                Connection connection = database.connect();
-                Connection other = database.connect()) {
+                Connection connection = database.connect()) {
             writer.setAutoCommit(false);
             insert.execute(event("2"));
             Situation found = new SlotDatabase(connection, "outbox").read(Optional.empty());
             writer.commit();
 
-            assertThat(recover(connection, other, found, Instant.now().plusSeconds(60)))
-                    .isEqualTo(1);
+            assertThat(recover(database, found, Instant.now().plusSeconds(60))).isEqualTo(1);
         }
         assertThat(database.query("SELECT substring(encode(data, 'escape') FROM 'key-([0-9])') FROM " + CHANGES))
                 .containsExactly("2");

@@ -88,17 +88,41 @@ class RedeliveryOfOwnTablesIT extends EachPostgresVersion {
     @ParameterizedTest
     @CsvSource({
         "CREATE TABLE child (id int REFERENCES a ON DELETE CASCADE), child_id_fkey",
+        "CREATE TRIGGER no_insert BEFORE INSERT ON a FOR EACH ROW EXECUTE FUNCTION skip(), no_insert",
+        "CREATE TRIGGER no_delete BEFORE DELETE ON a FOR EACH ROW EXECUTE FUNCTION skip(), no_delete",
+        "CREATE TRIGGER append_only BEFORE DELETE ON a EXECUTE FUNCTION forbid(), append_only",
+        "CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON a INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION forbid(), at_commit",
+        "CREATE RULE ignored AS ON INSERT TO a DO INSTEAD NOTHING, ignored",
+        "CREATE TABLE orders (id text PRIMARY KEY); ALTER TABLE a ADD FOREIGN KEY (aggregateid) REFERENCES orders NOT VALID, a_aggregateid_fkey",
         "ALTER TABLE a DROP CONSTRAINT a_pkey, replica identity"
     })
     void aTableWhoseRowsCannotBeMovedIsRefusedBeforeTheSlotChanges(String change, String named) throws SQLException {
         database.run(
                 "CREATE TABLE a (id serial PRIMARY KEY, " + STOCK_COLUMNS + ")",
                 "INSERT INTO a (payload) VALUES ('key-1')",
+                "CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'",
+                "CREATE FUNCTION forbid() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE restrict_violation; END'",
                 change);
         publish("a");
 
         assertThatThrownBy(() -> recover(Map.of())).hasMessageContaining(named);
         assertThat(database.query("SELECT slot_name FROM pg_replication_slots")).isEmpty();
+        assertThat(database.query("SELECT payload FROM a")).containsExactly("key-1");
+    }
+
+    /** Only command numbers order these rows, and small rows fill the gaps on earlier pages. */
+    @Test
+    void theTrialOfAHarmlessTriggerLeavesTheOrderIntact() throws SQLException {
+        database.run(
+                "CREATE TABLE a (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), " + STOCK_COLUMNS + ")",
+                "DO $$ BEGIN FOR n IN 100..399 LOOP INSERT INTO a (payload) VALUES ('key-' || n || repeat('x', n * n * 37 % 1800)); END LOOP; END $$",
+                "CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'",
+                "CREATE TRIGGER pass BEFORE INSERT ON a FOR EACH ROW EXECUTE FUNCTION pass()");
+        publish("a");
+
+        recover(Map.of());
+
+        assertThat(Recovery.sent(database)).hasSize(300).isSorted();
     }
 
     private void publish(String tables) throws SQLException {
@@ -118,15 +142,14 @@ class RedeliveryOfOwnTablesIT extends EachPostgresVersion {
         routerOptions.forEach((option, value) -> config.put("transforms.r." + option, value));
         OutboxTables tables = OutboxTables.of(Optional.of(Pipeline.of(config)));
         Instant since = Instant.now().minusSeconds(3600);
-        try (Connection connection = database.connect();
-                Connection other = database.connect()) {
+        try (Connection connection = database.connect()) {
             SlotDatabase slot = new SlotDatabase(connection, "outbox", tables.routed(connection));
             Situation found = slot.read(Optional.empty());
             Redelivery redelivery =
-                    new Redelivery(connection, "outbox", found.server().oldestOpen(), tables.selected(connection));
-            Instant earliest = redelivery.rehearse(since).earliest();
+                    new Redelivery(connection, "outbox", found.server().oldestOpen(), tables, Recovery.WRITE_PAUSE);
+            redelivery.rehearse(since);
             slot.perform(new Deed.Recreate(Optional.of(since)), found, Loss.NONE);
-            redelivery.perform(earliest, "outbox", other);
+            redelivery.perform(since, "outbox", Recovery.address(database), step -> {});
         }
     }
 }

@@ -1,0 +1,80 @@
+package io.outboxcdc.cli.slot;
+
+import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.verify.Report;
+import io.outboxcdc.cli.verify.VerifyResult;
+import io.outboxcdc.client.ledger.Finding.Kind;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The output of {@code slot recover}, as text or JSON. */
+record RecoveryReport(CommandOutput output) {
+    void plan(RecoveryTarget target, RecoveryPlanner.Planned planned) {
+        RecoveryPlan plan = planned.plan();
+        SlotReport report = new SlotReport(output.text(), target.slot());
+        report.found(target.address(), planned.situation());
+        if (!planned.facts().failure().isEmpty()) {
+            output.say("  task       failed: " + planned.facts().failure());
+        }
+        RecoveryFacts.OffsetStatus offset = planned.facts().offset();
+        if (offset == RecoveryFacts.OffsetStatus.OTHER_HISTORY || offset == RecoveryFacts.OffsetStatus.OTHER_SYSTEM) {
+            output.say(
+                    "  The offset is from another server, or from before a restore or failover. It will be deleted.");
+        }
+        output.say(SlotReport.action(plan));
+        output.put("slot", target.slot());
+        output.put("action", lowerCase(plan.action()));
+        output.put("replayed", 0);
+        plan.rehearsal().ifPresent(rehearsal -> {
+            report.sendsAgain(
+                    rehearsal, Optional.of(planned.topics()), plan.options().maxWritePause());
+            plan.losses().forEach(loss -> output.say("  Possible loss (needs --accept-loss): " + loss + "."));
+            output.put("planned", rehearsal.events());
+            output.put("duplicates", rehearsal.repeats());
+            output.put("removed", rehearsal.removed().delivered());
+            output.put("possibly_removed", rehearsal.removed().uncertain());
+            output.put("possible_losses", plan.losses());
+        });
+    }
+
+    /** Returns the exit code. */
+    int verified(RecoveryTarget target, Optional<Redelivery.Result> replay, VerifyResult result, Report findings) {
+        boolean atLeastOnce = !target.scope().tables().pipeline().requiresExactlyOnce()
+                || replay.filter(each -> each.repeats() > 0 || each.advancedTo().isEmpty())
+                        .isPresent();
+        findings.print(output.text(), result, atLeastOnce);
+        return finish(replay, result.verdict(atLeastOnce), result.tally().count(Kind.LOST));
+    }
+
+    int undecided(Optional<Redelivery.Result> replay) {
+        return finish(replay, VerifyResult.Verdict.UNDECIDED, 0);
+    }
+
+    /** One line of the service's log. */
+    void update(String connector, SlotWatcher.Update update) {
+        String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+        String message = update.message().replaceAll("\\s*\\n\\s*", " ");
+        if (output.isJson()) {
+            output.put("time", time);
+            output.put("connector", connector);
+            output.put("message", message);
+            output.finish(lowerCase(update.state()), 0);
+        } else {
+            output.say(time + " " + connector + " " + update.state() + " " + message);
+        }
+    }
+
+    private int finish(Optional<Redelivery.Result> replay, VerifyResult.Verdict verdict, long lost) {
+        output.put("replayed", replay.map(Redelivery.Result::events).orElse(0L));
+        output.put("verdict", verdict.text());
+        output.put("lost", lost);
+        return output.finish("recovered", verdict.exitCode());
+    }
+
+    private static String lowerCase(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+}
