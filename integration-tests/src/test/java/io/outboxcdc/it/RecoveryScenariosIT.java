@@ -100,7 +100,7 @@ class RecoveryScenariosIT {
         for (int n = 0; n < 20; n++) {
             all.add(outbox.insert(OutboxRow.of("login")));
         }
-        outbox.execute("DELETE FROM outbox");
+        outbox.execute("DELETE FROM outbox WHERE id <> '" + all.get(0) + "'");
 
         assertThat(recover(1, "--yes").errors()).contains("outbox_cdc");
         outbox.execute("ALTER ROLE outbox_cdc LOGIN");

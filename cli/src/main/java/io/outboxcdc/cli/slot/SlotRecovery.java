@@ -21,6 +21,7 @@ final class SlotRecovery {
 
     private static final Duration TASK_START = Duration.ofSeconds(70);
     private static final long POLL_MILLIS = 250;
+    private static final String DUPLICATE_OBJECT = "42710";
 
     private final RecoveryPlanner planner;
     private final SlotConnector connector;
@@ -119,14 +120,21 @@ final class SlotRecovery {
         SlotChange.awaitOpenTransactions(planner.connection(), slot, progress);
         Situation now = database.read(Optional.of(connector.read()));
         SlotChange.refuse(slot, Guards.unlessIdle(slot, now));
-        if (now.slot().isPresent() && !now.slot().equals(planned.slot())) {
-            SlotChange.refuse(
-                    slot, List.of("another session has created or moved it since the plan. Rerun the command."));
+        // Patroni recreates a permanent slot by itself, and any usable slot can carry the replay.
+        if (now.slot().filter(each -> !each.lost()).isPresent() && !now.slot().equals(planned.slot())) {
+            database.log("replay", now, Optional.empty(), loss);
+            return;
         }
         progress.accept("Recreating the slot.");
         Deed recreate = new Deed.Recreate(Optional.empty());
         database.log(recreate, now, loss);
-        database.perform(recreate, now, loss);
+        try {
+            database.perform(recreate, now, loss);
+        } catch (SQLException e) {
+            if (!DUPLICATE_OBJECT.equals(e.getSQLState())) {
+                throw e;
+            }
+        }
     }
 
     private void stopConnector() throws SQLException, InterruptedException {
