@@ -153,6 +153,7 @@ class ContinuityMatrixIT {
                 || (state.disk.isOlder() && kind == OffsetKind.OF_DEBEZIUMS_CLASS);
         if (snapshot) {
             softly.assertThat(all).as(state + ", " + kind).containsAll(committed);
+            softly.assertThat(topic(kind.topic())).as(state + ", " + kind).doesNotHaveDuplicates();
         } else {
             softly.assertThat(
                             (startsAtSlot || profile == Profile.AT_LEAST_ONCE)

@@ -51,6 +51,24 @@ class PlainRetentionIT extends EachPostgresVersion {
     }
 
     @Test
+    void anInactiveSlotCountsOnlyAsFarAsItsConnectorRecordedDelivery() throws Exception {
+        String record =
+                "UPDATE outbox_slot SET delivered_lsn = pg_current_wal_insert_lsn(), delivered_at = clock_timestamp()";
+        database.runAs("outbox_cdc", record);
+        database.run(OLD);
+        upkeep.round();
+        // Consumed by SQL, which the slot's statistics cannot tell from delivery.
+        upkeep.confirmAll();
+
+        upkeep.round();
+        assertThat(rows()).isOne();
+
+        database.runAs("outbox_cdc", record);
+        upkeep.round();
+        assertThat(rows()).isZero();
+    }
+
+    @Test
     void batchesAreAsLargeAsTold() throws Exception {
         database.run(MANY_OLD, "UPDATE outbox_upkeep SET batch_rows = 100");
         upkeep.round();

@@ -3,13 +3,17 @@ package io.outboxcdc.router.internal.continuity;
 import io.outboxcdc.router.internal.offset.SourceOffset;
 import io.outboxcdc.router.internal.offset.StoredPosition;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.data.Values;
 import org.apache.kafka.connect.source.SourceRecord;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 
 /**
  * After a snapshot Debezium streams from the snapshot's position. That skips what an existing slot holds and the table does not:
@@ -20,10 +24,9 @@ final class SnapshotOverlap {
     /** Further rows are delivered twice, as all are if the task restarts in between. */
     private static final int MAX_ROWS = 100_000;
 
-    private record Row(String topic, Object key) {}
-
     private final boolean routesSnapshot;
-    private final Map<Row, Integer> published = new LinkedHashMap<>();
+    private final Set<UUID> published = new LinkedHashSet<>();
+    private final Set<String> changedTables = new HashSet<>();
     private long position;
     private boolean finished;
 
@@ -51,10 +54,10 @@ final class SnapshotOverlap {
             part.add(record);
             if (offset != null && routesSnapshot && operation(record).equals("r")) {
                 position = SourceOffset.number(offset, SourceOffset.LSN);
-                published.put(new Row(record.topic(), record.key()), contentHash(record));
+                published.add(digest(record));
                 // The slot holds the newest rows, which tend to come last.
                 if (published.size() > MAX_ROWS) {
-                    published.remove(published.keySet().iterator().next());
+                    published.remove(published.iterator().next());
                 }
             }
         }
@@ -82,21 +85,24 @@ final class SnapshotOverlap {
             published.clear();
         }
         String operation = operation(record);
-        Integer hash = operation.isEmpty() ? null : published.remove(new Row(record.topic(), record.key()));
-        return hash != null && operation.equals("c") && hash == contentHash(record);
+        // After a delete, the same row is a new insert.
+        if (!operation.isEmpty() && !operation.equals("c")) {
+            changedTables.add(record.topic());
+        }
+        return operation.equals("c") && !changedTables.contains(record.topic()) && published.remove(digest(record));
     }
 
-    /** Empty unless the record is a change with a key. */
+    /** Empty unless the record is the change of a row. */
     private static String operation(SourceRecord record) {
-        return record.key() != null
-                        && record.value() instanceof Struct change
-                        && change.schema().field("after") != null
+        return record.value() instanceof Struct change && change.schema().field("after") != null
                 ? change.getString("op")
                 : "";
     }
 
-    private static int contentHash(SourceRecord record) {
+    /** Of the whole row, because an outbox need not have a key. */
+    private static UUID digest(SourceRecord record) {
         Struct row = ((Struct) record.value()).getStruct("after");
-        return Arrays.deepHashCode(row.schema().fields().stream().map(row::get).toArray());
+        return UUID.nameUUIDFromBytes(
+                (record.topic() + Values.convertToString(row.schema(), row)).getBytes(StandardCharsets.UTF_8));
     }
 }
