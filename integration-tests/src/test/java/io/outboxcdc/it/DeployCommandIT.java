@@ -2,7 +2,7 @@ package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.monitor.core.Lsn;
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.AfterAll;

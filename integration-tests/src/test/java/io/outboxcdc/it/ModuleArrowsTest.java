@@ -216,10 +216,10 @@ class ModuleArrowsTest {
     void theMonitorsJudgementNeedsOnlyTheJdk() {
         ArchRule rule = classes()
                 .that()
-                .resideInAPackage("io.outboxcdc.monitor.core..")
+                .resideInAPackage("io.outboxcdc.admin.internal.state..")
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
-                        "io.outboxcdc.monitor.core..",
+                        "io.outboxcdc.admin.internal.state..",
                         "io.outboxcdc.admin..",
                         "org.postgresql.replication",
                         "java..",

@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.metric.Measurement;
 import io.outboxcdc.monitor.metric.UpkeepCounts;
-import io.outboxcdc.monitor.sample.Snapshot;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,17 +1,17 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.admin.internal.state.EscalationPolicy;
+import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.admin.internal.state.ServerFacts.Holder;
+import io.outboxcdc.admin.internal.state.StateFinding;
+import io.outboxcdc.admin.internal.state.WalHolder;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.core.Ladder;
-import io.outboxcdc.monitor.core.ServerFacts;
-import io.outboxcdc.monitor.core.ServerFacts.Holder;
-import io.outboxcdc.monitor.core.StateFinding;
-import io.outboxcdc.monitor.core.WalHolder;
-import io.outboxcdc.monitor.core.Words;
 import io.outboxcdc.monitor.metric.Metric;
 import io.outboxcdc.monitor.metric.UpkeepCounts;
-import io.outboxcdc.monitor.sample.SlotStatus;
-import io.outboxcdc.monitor.sample.Snapshot;
-import io.outboxcdc.monitor.sample.Snapshot.DatabaseStatus;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,7 +115,7 @@ final class DatabaseDetails {
                     + holders.stream().limit(HOLDERS).map(WalHolder::who).collect(Collectors.joining("; ")) + ".");
             sentences.add(next(database, holders.get(0)));
         }
-        Ladder.limitAdvice(facts, database.diskFullSeconds().orElse(Double.POSITIVE_INFINITY))
+        EscalationPolicy.limitAdvice(facts, database.diskFullSeconds().orElse(Double.POSITIVE_INFINITY))
                 .ifPresent(sentences::add);
         return sentences;
     }

@@ -1,13 +1,13 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.RelayFacts;
+import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.admin.internal.state.ServerFacts.Wal;
+import io.outboxcdc.admin.internal.state.WalHolder;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.core.Reading;
-import io.outboxcdc.monitor.core.RelayFacts;
-import io.outboxcdc.monitor.core.ServerFacts;
-import io.outboxcdc.monitor.core.ServerFacts.Wal;
-import io.outboxcdc.monitor.core.WalHolder;
-import io.outboxcdc.monitor.core.Words;
-import io.outboxcdc.monitor.sample.Snapshot.DatabaseStatus;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,18 +1,18 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.state.Failover;
+import io.outboxcdc.admin.internal.state.Forecast;
+import io.outboxcdc.admin.internal.state.Mismatch.Skipped;
+import io.outboxcdc.admin.internal.state.OutboxFacts;
+import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.internal.state.StateFinding;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.core.Failover;
-import io.outboxcdc.monitor.core.Forecast;
-import io.outboxcdc.monitor.core.Mismatch.Skipped;
-import io.outboxcdc.monitor.core.OutboxFacts;
-import io.outboxcdc.monitor.core.ServerFacts;
-import io.outboxcdc.monitor.core.SlotState;
-import io.outboxcdc.monitor.core.StateFinding;
-import io.outboxcdc.monitor.core.Words;
 import io.outboxcdc.monitor.metric.Measurement;
 import io.outboxcdc.monitor.metric.Metric;
-import io.outboxcdc.monitor.sample.SlotStatus;
-import io.outboxcdc.monitor.sample.Snapshot;
 
 import java.util.ArrayList;
 import java.util.List;

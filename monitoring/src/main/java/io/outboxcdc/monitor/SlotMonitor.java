@@ -1,5 +1,8 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.sample.Sampler;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.sample.Sources;
 import io.outboxcdc.monitor.act.Actions;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
@@ -14,9 +17,6 @@ import io.outboxcdc.monitor.metric.KafkaWatch;
 import io.outboxcdc.monitor.metric.Measurement;
 import io.outboxcdc.monitor.metric.Measurements;
 import io.outboxcdc.monitor.metric.UnresolvedWatch;
-import io.outboxcdc.monitor.sample.Sampler;
-import io.outboxcdc.monitor.sample.Snapshot;
-import io.outboxcdc.monitor.sample.Sources;
 import io.outboxcdc.monitor.serve.Histories;
 import io.outboxcdc.monitor.serve.Manual;
 import io.outboxcdc.monitor.serve.Pages;

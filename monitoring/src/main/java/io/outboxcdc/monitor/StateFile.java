@@ -7,13 +7,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.outboxcdc.admin.internal.sample.Sampler;
+import io.outboxcdc.admin.internal.state.TimeSeries;
 import io.outboxcdc.monitor.act.RestartPlan;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.alert.Delivery;
-import io.outboxcdc.monitor.core.TimeSeries;
 import io.outboxcdc.monitor.metric.KafkaWatch;
-import io.outboxcdc.monitor.sample.Sampler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,20 +1,20 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.sample.Snapshot.ClusterStatus;
+import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.SampleBuilder;
+import io.outboxcdc.admin.internal.state.StateDecision;
+import io.outboxcdc.admin.internal.state.Thresholds;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.core.ConnectorFacts;
-import io.outboxcdc.monitor.core.Observation;
-import io.outboxcdc.monitor.core.Reading;
-import io.outboxcdc.monitor.core.SampleBuilder;
-import io.outboxcdc.monitor.core.StateDecision;
-import io.outboxcdc.monitor.core.Thresholds;
 import io.outboxcdc.monitor.metric.Measurement;
 import io.outboxcdc.monitor.metric.Metric;
-import io.outboxcdc.monitor.sample.SlotStatus;
-import io.outboxcdc.monitor.sample.SlotStatus.Measures;
-import io.outboxcdc.monitor.sample.Snapshot;
-import io.outboxcdc.monitor.sample.Snapshot.ClusterStatus;
-import io.outboxcdc.monitor.sample.Snapshot.DatabaseStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 
-import static io.outboxcdc.monitor.core.SampleBuilder.healthy;
+import static io.outboxcdc.admin.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: who is called reads that all is well, or is told to mend what is well. */

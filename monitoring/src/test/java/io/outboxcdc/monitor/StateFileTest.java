@@ -1,12 +1,12 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.sample.Sampler;
+import io.outboxcdc.admin.internal.state.KafkaFacts;
 import io.outboxcdc.monitor.act.RestartPlan;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.alert.Delivery;
-import io.outboxcdc.monitor.core.KafkaFacts;
 import io.outboxcdc.monitor.metric.KafkaWatch;
-import io.outboxcdc.monitor.sample.Sampler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

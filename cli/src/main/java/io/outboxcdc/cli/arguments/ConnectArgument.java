@@ -1,10 +1,10 @@
 package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.internal.read.ConnectReader;
+import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.cli.arguments.ConnectionSettings.Setting;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.monitor.read.ConnectReader;
-import io.outboxcdc.monitor.read.ConnectTarget;
 import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.HttpUrl;
 import io.outboxcdc.stack.ConnectRest;

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.arguments;
 
+import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.tables.OutboxTables;
-import io.outboxcdc.monitor.core.Divergence;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -2,12 +2,12 @@ package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.ConnectorFile;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.monitor.core.ConnectorFacts;
-import io.outboxcdc.monitor.core.Divergence;
 import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;

@@ -5,14 +5,14 @@ import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.Situation.Reader;
 import io.outboxcdc.cli.slot.Situation.Slot;
 import io.outboxcdc.cli.slot.SlotDatabase;
-import io.outboxcdc.monitor.core.Lsn;
-import io.outboxcdc.monitor.core.StoredOffset;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.sql.Connection;

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.deploy;
 
 import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.cli.slot.Pgoutput;
-import io.outboxcdc.monitor.core.Lsn;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,14 +1,14 @@
 package io.outboxcdc.cli.deploy;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.state.Gap;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.Situation.Reader;
 import io.outboxcdc.cli.slot.Situation.Slot;
-import io.outboxcdc.monitor.core.Gap;
-import io.outboxcdc.monitor.core.Lsn;
-import io.outboxcdc.monitor.core.StoredOffset;
-import io.outboxcdc.monitor.core.Words;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

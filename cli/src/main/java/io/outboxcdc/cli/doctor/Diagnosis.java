@@ -6,13 +6,13 @@ import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.deploy.Deployment;
 import io.outboxcdc.cli.deploy.Wanted;
-import io.outboxcdc.monitor.core.ConnectorFacts;
-import io.outboxcdc.monitor.core.Reading;
 import io.outboxcdc.stack.StackException;
 
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.cli.slot.Situation.Reader;
 import io.outboxcdc.cli.slot.Situation.Slot;
-import io.outboxcdc.monitor.core.Lsn;
 
 import java.util.ArrayList;
 import java.util.List;

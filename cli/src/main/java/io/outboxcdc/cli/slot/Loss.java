@@ -1,6 +1,6 @@
 package io.outboxcdc.cli.slot;
 
-import io.outboxcdc.monitor.core.Words;
+import io.outboxcdc.admin.internal.state.Words;
 
 import java.time.Instant;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.slot;
 
-import io.outboxcdc.monitor.core.Gap;
-import io.outboxcdc.monitor.core.Lsn;
-import io.outboxcdc.monitor.core.StoredOffset;
+import io.outboxcdc.admin.internal.state.Gap;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.cli.slot.RecoveryFacts.OffsetStatus;
@@ -13,7 +14,6 @@ import io.outboxcdc.cli.verify.VerifyProgress;
 import io.outboxcdc.cli.verify.VerifyResult;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Tally;
-import io.outboxcdc.monitor.core.StoredOffset;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.replay.ReplayQueue;
 import io.outboxcdc.cli.replay.SideEffects;
@@ -7,7 +8,6 @@ import io.outboxcdc.cli.tables.MappedTable;
 import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.cli.tables.Sql;
 import io.outboxcdc.cli.verify.Arrivals;
-import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.sql.Connection;

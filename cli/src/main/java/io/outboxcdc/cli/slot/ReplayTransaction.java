@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.cli.replay.ReplayQueue;
 import io.outboxcdc.cli.tables.Sql;
-import io.outboxcdc.monitor.core.Lsn;
 
 import java.sql.Connection;
 import java.sql.SQLException;

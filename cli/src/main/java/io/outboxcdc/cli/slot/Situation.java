@@ -1,9 +1,9 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.monitor.core.ConnectorFacts;
-import io.outboxcdc.monitor.core.Lsn;
-import io.outboxcdc.monitor.core.StoredOffset;
 
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.monitor.core.Lsn;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,9 +1,9 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.state.Gap;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.slot.Situation.Reader;
 import io.outboxcdc.cli.tables.Sql;
-import io.outboxcdc.monitor.core.Gap;
 
 import java.sql.Connection;
 import java.sql.SQLException;

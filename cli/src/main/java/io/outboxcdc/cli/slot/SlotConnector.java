@@ -3,13 +3,13 @@ package io.outboxcdc.cli.slot;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.read.ConnectReader;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.slot.RecoveryFacts.ConnectorStatus;
-import io.outboxcdc.monitor.core.ConnectorFacts;
-import io.outboxcdc.monitor.core.Reading;
-import io.outboxcdc.monitor.core.StoredOffset;
-import io.outboxcdc.monitor.read.ConnectReader;
 
 import java.net.URI;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.slot.Situation.Server;
 import io.outboxcdc.cli.slot.Situation.Slot;
 import io.outboxcdc.cli.slot.SlotRegistry.Registration;
 import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.cli.tables.Sql;
-import io.outboxcdc.monitor.core.Lsn;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;

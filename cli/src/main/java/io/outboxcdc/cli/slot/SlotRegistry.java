@@ -1,9 +1,9 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.tables.Sql;
-import io.outboxcdc.monitor.core.Lsn;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,11 +1,11 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.cli.replay.ReplayQueue;
 import io.outboxcdc.cli.slot.Situation.Slot;
-import io.outboxcdc.monitor.core.Lsn;
-import io.outboxcdc.monitor.core.StoredOffset;
-import io.outboxcdc.monitor.core.Words;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.io.PrintWriter;

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.tables.Sql;
-import io.outboxcdc.monitor.core.Lsn;
 import io.outboxcdc.stack.PostgresAddress;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyDual;

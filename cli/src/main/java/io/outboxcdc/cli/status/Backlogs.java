@@ -2,15 +2,15 @@ package io.outboxcdc.cli.status;
 
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.admin.inbox.ParkedMessages;
+import io.outboxcdc.admin.internal.read.InsertCounts;
+import io.outboxcdc.admin.internal.state.InsertCount;
+import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.cli.topics.EventTopics;
-import io.outboxcdc.monitor.core.InsertCount;
-import io.outboxcdc.monitor.core.Reading;
-import io.outboxcdc.monitor.read.InsertCounts;
 import io.outboxcdc.service.ConnectionFailure;
 import io.outboxcdc.stack.PostgresAddress;
 import org.apache.kafka.common.KafkaException;

@@ -1,16 +1,16 @@
 package io.outboxcdc.cli.status;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.health.Health;
+import io.outboxcdc.admin.internal.health.Stage;
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.internal.state.TimeLag;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.console.CommandOutput;
-import io.outboxcdc.monitor.core.Observation;
-import io.outboxcdc.monitor.core.Reading;
-import io.outboxcdc.monitor.core.ServerFacts;
-import io.outboxcdc.monitor.core.SlotState;
-import io.outboxcdc.monitor.core.TimeLag;
-import io.outboxcdc.monitor.core.Words;
-import io.outboxcdc.monitor.health.Health;
-import io.outboxcdc.monitor.health.Stage;
-import io.outboxcdc.monitor.sample.SlotStatus;
 
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.client.ledger.Finding;
-import io.outboxcdc.monitor.core.Divergence;
 
 import java.time.Instant;
 import java.util.Comparator;

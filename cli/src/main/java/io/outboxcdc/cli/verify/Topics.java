@@ -1,9 +1,9 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.admin.internal.read.GroupReader;
 import io.outboxcdc.cli.topics.EventTopics;
 import io.outboxcdc.cli.topics.TopicReading;
 import io.outboxcdc.client.ledger.Position;
-import io.outboxcdc.monitor.read.GroupReader;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerConfig;

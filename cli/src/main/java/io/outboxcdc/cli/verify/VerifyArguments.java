@@ -1,12 +1,12 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.tables.OutboxTables;
 import io.outboxcdc.cli.topics.EventTopics;
-import io.outboxcdc.monitor.core.Divergence;
 import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

@@ -1,13 +1,13 @@
 package io.outboxcdc.cli.deploy;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.Situation.Reader;
 import io.outboxcdc.cli.slot.Situation.Server;
 import io.outboxcdc.cli.slot.Situation.Slot;
-import io.outboxcdc.monitor.core.Lsn;
-import io.outboxcdc.monitor.core.StoredOffset;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

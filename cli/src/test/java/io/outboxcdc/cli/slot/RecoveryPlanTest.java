@@ -1,13 +1,13 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.cli.replay.SideEffects;
 import io.outboxcdc.cli.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.cli.slot.RecoveryFacts.OffsetStatus;
 import io.outboxcdc.cli.slot.RecoveryFacts.SlotStatus;
 import io.outboxcdc.cli.slot.RecoveryPlan.Action;
-import io.outboxcdc.monitor.core.Lsn;
-import io.outboxcdc.monitor.core.StoredOffset;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

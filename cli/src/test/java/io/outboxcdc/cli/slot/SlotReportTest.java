@@ -1,6 +1,6 @@
 package io.outboxcdc.cli.slot;
 
-import io.outboxcdc.monitor.core.Lsn;
+import io.outboxcdc.admin.internal.state.Lsn;
 import org.junit.jupiter.api.Test;
 
 import java.io.PrintWriter;

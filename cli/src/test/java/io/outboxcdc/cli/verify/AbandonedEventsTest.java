@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.admin.internal.state.Divergence;
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.client.ledger.Finding;
-import io.outboxcdc.monitor.core.Divergence;
-import io.outboxcdc.monitor.core.Lsn;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -1,11 +1,11 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.admin.internal.read.ConnectReader;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.it.TestHome;
 import io.outboxcdc.it.VerifyRun;
-import io.outboxcdc.monitor.core.Lsn;
-import io.outboxcdc.monitor.core.StoredOffset;
-import io.outboxcdc.monitor.read.ConnectReader;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStart;
 import io.outboxcdc.stack.DeliverySign;

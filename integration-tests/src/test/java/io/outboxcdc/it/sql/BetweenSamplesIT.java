@@ -1,16 +1,16 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.sample.Sampler;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.sample.Sources;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.Gap;
+import io.outboxcdc.admin.internal.state.Mismatch.Skipped;
+import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.admin.internal.state.SlotFacts;
+import io.outboxcdc.admin.internal.state.Thresholds;
 import io.outboxcdc.it.Shell;
-import io.outboxcdc.monitor.core.ExpectedSlot;
-import io.outboxcdc.monitor.core.Gap;
-import io.outboxcdc.monitor.core.Mismatch.Skipped;
-import io.outboxcdc.monitor.core.ServerFacts;
-import io.outboxcdc.monitor.core.SlotFacts;
-import io.outboxcdc.monitor.core.Thresholds;
-import io.outboxcdc.monitor.read.DatabaseTarget;
-import io.outboxcdc.monitor.sample.Sampler;
-import io.outboxcdc.monitor.sample.Snapshot;
-import io.outboxcdc.monitor.sample.Sources;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,9 +1,9 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.admin.internal.read.PostgresReader;
 import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.it.RequiresProgram;
 import io.outboxcdc.monitor.config.ConfigurationReader;
-import io.outboxcdc.monitor.read.PostgresReader;
 import io.outboxcdc.service.ConfigurationFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

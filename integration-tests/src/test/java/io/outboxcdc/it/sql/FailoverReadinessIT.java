@@ -1,16 +1,16 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.read.PostgresReader;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.Failover;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.cli.slot.Deed;
 import io.outboxcdc.cli.slot.Guards;
 import io.outboxcdc.cli.slot.Loss;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.SlotDatabase;
-import io.outboxcdc.monitor.core.ExpectedSlot;
-import io.outboxcdc.monitor.core.Failover;
-import io.outboxcdc.monitor.core.Lsn;
-import io.outboxcdc.monitor.core.ServerFacts;
-import io.outboxcdc.monitor.read.DatabaseTarget;
-import io.outboxcdc.monitor.read.PostgresReader;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,13 +1,13 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.cli.slot.Deed;
 import io.outboxcdc.cli.slot.Guards;
 import io.outboxcdc.cli.slot.Loss;
 import io.outboxcdc.cli.slot.LossReading;
 import io.outboxcdc.cli.slot.Situation;
 import io.outboxcdc.cli.slot.SlotDatabase;
-import io.outboxcdc.monitor.core.Lsn;
-import io.outboxcdc.monitor.core.StoredOffset;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -1,13 +1,13 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.monitor.core.ExpectedSlot;
-import io.outboxcdc.monitor.core.ServerFacts.Holder;
-import io.outboxcdc.monitor.core.Thresholds;
-import io.outboxcdc.monitor.read.DatabaseTarget;
-import io.outboxcdc.monitor.read.PostgresReader;
-import io.outboxcdc.monitor.sample.Sampler;
-import io.outboxcdc.monitor.sample.Snapshot;
-import io.outboxcdc.monitor.sample.Sources;
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.read.PostgresReader;
+import io.outboxcdc.admin.internal.sample.Sampler;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.sample.Sources;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.ServerFacts.Holder;
+import io.outboxcdc.admin.internal.state.Thresholds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 

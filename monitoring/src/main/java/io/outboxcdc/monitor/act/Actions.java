@@ -1,22 +1,22 @@
 package io.outboxcdc.monitor.act;
 
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.sample.Sources;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.EscalationPolicy;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.PendingReplay;
+import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.admin.internal.state.SlotFacts;
+import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.monitor.config.Configuration;
-import io.outboxcdc.monitor.core.ConnectorFacts;
-import io.outboxcdc.monitor.core.Debt;
-import io.outboxcdc.monitor.core.ExpectedSlot;
-import io.outboxcdc.monitor.core.ExpectedSlot.ConnectorRef;
-import io.outboxcdc.monitor.core.Ladder;
-import io.outboxcdc.monitor.core.Lsn;
-import io.outboxcdc.monitor.core.ServerFacts;
-import io.outboxcdc.monitor.core.SlotFacts;
-import io.outboxcdc.monitor.core.SlotState;
-import io.outboxcdc.monitor.core.StoredOffset;
 import io.outboxcdc.monitor.metric.ActionCounts;
 import io.outboxcdc.monitor.metric.ActionCounts.Outcome;
-import io.outboxcdc.monitor.sample.SlotStatus;
-import io.outboxcdc.monitor.sample.Snapshot;
-import io.outboxcdc.monitor.sample.Sources;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,7 +127,7 @@ public final class Actions {
         boolean dead = silentTasks.seemsDead(now, slot, facts)
                 && databaseAnswers(slot)
                 && !plan.readsElsewhere(facts.database());
-        boolean urgent = Ladder.EMERGENCY.isReached(slot.measures().forecast());
+        boolean urgent = EscalationPolicy.EMERGENCY.isReached(slot.measures().forecast());
         boolean stuck = !failed
                 && (dead || urgent)
                 && isStuck(slot, facts)
@@ -262,7 +262,8 @@ public final class Actions {
         // One that gets on lets go of its WAL by itself.
         boolean held = status.measures().retainedBytes() >= settings.heartbeatBytes()
                 && standstill.compareTo(BETWEEN_HEARTBEATS) >= 0;
-        boolean needed = held || Ladder.EMERGENCY.isReached(status.measures().forecast());
+        boolean needed =
+                held || EscalationPolicy.EMERGENCY.isReached(status.measures().forecast());
         if (!settings.heartbeat() || !idle || lately || !needed) {
             return;
         }
@@ -274,7 +275,7 @@ public final class Actions {
                 () -> sources.emitHeartbeat(status.expected().database()));
     }
 
-    private void keep(SlotStatus status, Debt debt) {
+    private void keep(SlotStatus status, PendingReplay debt) {
         ExpectedSlot slot = status.expected();
         String what = "record in database " + slot.database() + " that slot " + slot.slot()
                 + " has a replay pending, so that retention keeps its events";

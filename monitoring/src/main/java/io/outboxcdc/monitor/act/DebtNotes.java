@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.monitor.core.Debt;
-import io.outboxcdc.monitor.core.Observation;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.PendingReplay;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -25,18 +25,18 @@ final class DebtNotes {
         }
     }
 
-    private final Map<String, Debt> unwritten = new HashMap<>();
+    private final Map<String, PendingReplay> unwritten = new HashMap<>();
     private final Map<String, Tries> tried = new HashMap<>();
 
     /** What is to be written after a sample; it is due again and again, until it is {@link #written}. */
-    Optional<Debt> due(Instant now, Observation sample) {
-        if (Debt.isNoted(sample)) {
+    Optional<PendingReplay> due(Instant now, Observation sample) {
+        if (PendingReplay.isNoted(sample)) {
             written(sample);
         }
         String slot = sample.expected().key();
-        Debt.of(sample).ifPresent(debt -> unwritten.put(slot, debt));
+        PendingReplay.of(sample).ifPresent(debt -> unwritten.put(slot, debt));
         Tries tries = tried.getOrDefault(slot, new Tries(0, now));
-        Optional<Debt> due = Optional.ofNullable(unwritten.get(slot))
+        Optional<PendingReplay> due = Optional.ofNullable(unwritten.get(slot))
                 .filter(debt -> sample.server().value().isPresent() && tries.allowAnother(now));
         due.ifPresent(debt -> tried.put(slot, new Tries(tries.count() + 1, now)));
         return due;

@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.monitor.core.Lsn;
+import io.outboxcdc.admin.internal.state.Lsn;
 
 import java.time.Duration;
 import java.time.Instant;

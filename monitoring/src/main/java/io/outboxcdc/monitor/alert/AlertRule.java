@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.monitor.core.Ladder;
-import io.outboxcdc.monitor.core.SlotState;
+import io.outboxcdc.admin.internal.state.EscalationPolicy;
+import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.monitor.metric.Metric;
 
 import java.time.Duration;
@@ -48,17 +48,17 @@ public enum AlertRule {
 
     DISK_FULL_IN_A_DAY(
             WARNING,
-            below(Metric.DISK_FULL_ETA_SECONDS, Ladder.LOOK.seconds()),
+            below(Metric.DISK_FULL_ETA_SECONDS, EscalationPolicy.LOOK.seconds()),
             Hold.MINUTES_5,
             "The WAL disk will be full within a day"),
     DISK_FULL_IN_HOURS(
             PAGE,
-            below(Metric.DISK_FULL_ETA_SECONDS, Ladder.ACT.seconds()),
+            below(Metric.DISK_FULL_ETA_SECONDS, EscalationPolicy.ACT.seconds()),
             Hold.MINUTE,
             "The WAL disk will be full within four hours"),
     DISK_FULL_IN_MINUTES(
             PAGE,
-            below(Metric.DISK_FULL_ETA_SECONDS, Ladder.EMERGENCY.seconds()),
+            below(Metric.DISK_FULL_ETA_SECONDS, EscalationPolicy.EMERGENCY.seconds()),
             Hold.TWO_SAMPLES,
             "The WAL disk will be full within 45 minutes"),
     DISK_NEARLY_FULL(

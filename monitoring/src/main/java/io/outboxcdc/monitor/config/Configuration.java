@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.config;
 
-import io.outboxcdc.monitor.core.Thresholds;
-import io.outboxcdc.monitor.read.ConnectTarget;
-import io.outboxcdc.monitor.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.state.Thresholds;
 import io.outboxcdc.sql.TableName;
 
 import java.net.URI;

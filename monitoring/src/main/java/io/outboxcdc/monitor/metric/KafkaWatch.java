@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.metric;
 
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.state.KafkaFacts;
 import io.outboxcdc.admin.model.ConnectorSettings;
-import io.outboxcdc.monitor.core.KafkaFacts;
-import io.outboxcdc.monitor.sample.SlotStatus;
-import io.outboxcdc.monitor.sample.Snapshot;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.metric;
 
-import io.outboxcdc.monitor.read.ConnectTarget;
-import io.outboxcdc.monitor.read.DatabaseTarget;
-import io.outboxcdc.monitor.read.UnresolvedCounts;
-import io.outboxcdc.monitor.sample.Snapshot;
+import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.read.UnresolvedCounts;
+import io.outboxcdc.admin.internal.sample.Snapshot;
 
 import java.util.ArrayList;
 import java.util.HashMap;

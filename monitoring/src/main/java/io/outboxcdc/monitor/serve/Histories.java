@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.monitor.core.TimeSeries.Point;
-import io.outboxcdc.monitor.sample.Sampler.History;
+import io.outboxcdc.admin.internal.sample.Sampler.History;
+import io.outboxcdc.admin.internal.state.TimeSeries.Point;
 
 import java.util.ArrayList;
 import java.util.HashMap;

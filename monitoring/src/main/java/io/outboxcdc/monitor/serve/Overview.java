@@ -1,19 +1,19 @@
 package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.internal.health.Health;
+import io.outboxcdc.admin.internal.health.Stage;
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.GroupLag;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.Severity;
-import io.outboxcdc.monitor.core.ExpectedSlot;
-import io.outboxcdc.monitor.core.GroupLag;
-import io.outboxcdc.monitor.core.Observation;
-import io.outboxcdc.monitor.core.Reading;
-import io.outboxcdc.monitor.core.ServerFacts;
-import io.outboxcdc.monitor.health.Health;
-import io.outboxcdc.monitor.health.Stage;
 import io.outboxcdc.monitor.metric.Measurement;
 import io.outboxcdc.monitor.metric.Metric;
-import io.outboxcdc.monitor.sample.SlotStatus;
-import io.outboxcdc.monitor.sample.Snapshot.DatabaseStatus;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

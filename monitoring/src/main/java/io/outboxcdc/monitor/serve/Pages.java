@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.monitor.core.Words;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.service.Answer;
 import io.outboxcdc.service.ReadOnlyServer;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.monitor.core.InsertCount;
-import io.outboxcdc.monitor.core.OutboxFacts;
-import io.outboxcdc.monitor.core.TimeSeries;
-import io.outboxcdc.monitor.core.TimeSeries.Point;
-import io.outboxcdc.monitor.sample.SlotStatus;
-import io.outboxcdc.monitor.sample.Snapshot;
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.state.InsertCount;
+import io.outboxcdc.admin.internal.state.OutboxFacts;
+import io.outboxcdc.admin.internal.state.TimeSeries;
+import io.outboxcdc.admin.internal.state.TimeSeries.Point;
 
 import java.time.Duration;
 import java.util.HashMap;

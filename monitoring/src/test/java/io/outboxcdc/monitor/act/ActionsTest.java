@@ -1,18 +1,18 @@
 package io.outboxcdc.monitor.act;
 
 import com.sun.net.httpserver.HttpServer;
+import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.sample.Sources;
+import io.outboxcdc.admin.internal.state.Forecast;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.SampleBuilder;
+import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.internal.state.StateFinding;
+import io.outboxcdc.admin.internal.state.TimeLag;
 import io.outboxcdc.monitor.config.Configuration;
-import io.outboxcdc.monitor.core.Forecast;
-import io.outboxcdc.monitor.core.Observation;
-import io.outboxcdc.monitor.core.SampleBuilder;
-import io.outboxcdc.monitor.core.SlotState;
-import io.outboxcdc.monitor.core.StateFinding;
-import io.outboxcdc.monitor.core.TimeLag;
-import io.outboxcdc.monitor.read.ConnectTarget;
-import io.outboxcdc.monitor.sample.SlotStatus;
-import io.outboxcdc.monitor.sample.SlotStatus.Measures;
-import io.outboxcdc.monitor.sample.Snapshot;
-import io.outboxcdc.monitor.sample.Sources;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,8 +30,8 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import static io.outboxcdc.monitor.core.SampleBuilder.NOW;
-import static io.outboxcdc.monitor.core.SampleBuilder.healthy;
+import static io.outboxcdc.admin.internal.state.SampleBuilder.NOW;
+import static io.outboxcdc.admin.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**

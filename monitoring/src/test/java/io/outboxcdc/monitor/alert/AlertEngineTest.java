@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.monitor.core.SlotState;
+import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.monitor.metric.Measurement;
 import io.outboxcdc.monitor.metric.Metric;
 import org.junit.jupiter.api.Test;

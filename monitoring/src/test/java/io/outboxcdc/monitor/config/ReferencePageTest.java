@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.config;
 
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.core.Words;
 import io.outboxcdc.monitor.metric.Metric;
 import org.junit.jupiter.api.Test;
 

@@ -1,11 +1,11 @@
 package io.outboxcdc.monitor.metric;
 
-import io.outboxcdc.monitor.core.SampleBuilder;
-import io.outboxcdc.monitor.core.SlotState;
-import io.outboxcdc.monitor.core.StateFinding;
-import io.outboxcdc.monitor.sample.SlotStatus;
-import io.outboxcdc.monitor.sample.SlotStatus.Measures;
-import io.outboxcdc.monitor.sample.Snapshot;
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.state.SampleBuilder;
+import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.internal.state.StateFinding;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -13,8 +13,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-import static io.outboxcdc.monitor.core.SampleBuilder.NOW;
-import static io.outboxcdc.monitor.core.SampleBuilder.healthy;
+import static io.outboxcdc.admin.internal.state.SampleBuilder.NOW;
+import static io.outboxcdc.admin.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: somebody is called for heartbeats that nobody has asked for, or not for those that are missing. */

@@ -1,16 +1,16 @@
 package io.outboxcdc.monitor.metric;
 
-import io.outboxcdc.monitor.core.ConnectorFacts;
-import io.outboxcdc.monitor.core.Observation;
-import io.outboxcdc.monitor.core.Reading;
-import io.outboxcdc.monitor.core.SampleBuilder;
-import io.outboxcdc.monitor.core.SlotState;
-import io.outboxcdc.monitor.core.StateFinding;
-import io.outboxcdc.monitor.sample.SlotStatus;
-import io.outboxcdc.monitor.sample.SlotStatus.Measures;
-import io.outboxcdc.monitor.sample.Snapshot;
-import io.outboxcdc.monitor.sample.Snapshot.ClusterStatus;
-import io.outboxcdc.monitor.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.sample.Snapshot.ClusterStatus;
+import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.SampleBuilder;
+import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.internal.state.StateFinding;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-import static io.outboxcdc.monitor.core.SampleBuilder.NOW;
-import static io.outboxcdc.monitor.core.SampleBuilder.healthy;
+import static io.outboxcdc.admin.internal.state.SampleBuilder.NOW;
+import static io.outboxcdc.admin.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: whoever looks at the metrics takes a fault for over because nobody can see it any more. */

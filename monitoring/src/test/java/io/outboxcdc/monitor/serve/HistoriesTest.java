@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.monitor.core.TimeSeries;
-import io.outboxcdc.monitor.core.TimeSeries.Point;
-import io.outboxcdc.monitor.sample.Sampler.History;
+import io.outboxcdc.admin.internal.sample.Sampler.History;
+import io.outboxcdc.admin.internal.state.TimeSeries;
+import io.outboxcdc.admin.internal.state.TimeSeries.Point;
 import io.outboxcdc.monitor.serve.Histories.Line;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

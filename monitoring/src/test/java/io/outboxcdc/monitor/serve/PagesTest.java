@@ -1,15 +1,15 @@
 package io.outboxcdc.monitor.serve;
 
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.OutboxFacts.Partition;
+import io.outboxcdc.admin.internal.state.SampleBuilder;
+import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.internal.state.StateFinding;
 import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.core.Observation;
-import io.outboxcdc.monitor.core.OutboxFacts.Partition;
-import io.outboxcdc.monitor.core.SampleBuilder;
-import io.outboxcdc.monitor.core.SlotState;
-import io.outboxcdc.monitor.core.StateFinding;
-import io.outboxcdc.monitor.sample.SlotStatus;
-import io.outboxcdc.monitor.sample.SlotStatus.Measures;
-import io.outboxcdc.monitor.sample.Snapshot;
-import io.outboxcdc.monitor.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.service.Answer;
 import org.junit.jupiter.api.Test;
 
@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 
-import static io.outboxcdc.monitor.core.SampleBuilder.NOW;
-import static io.outboxcdc.monitor.core.SampleBuilder.healthy;
+import static io.outboxcdc.admin.internal.state.SampleBuilder.NOW;
+import static io.outboxcdc.admin.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class PagesTest {

@@ -1,5 +1,0 @@
-/** Sums up a sample by pipeline stage, for the page and {@code outboxctl status}. */
-@NullMarked
-package io.outboxcdc.monitor.health;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,51 @@
+package io.outboxcdc.admin.internal.health;
+
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.RelayFacts;
+import io.outboxcdc.admin.internal.state.StateDecision;
+import io.outboxcdc.admin.internal.state.StateFinding;
+import io.outboxcdc.admin.internal.state.Thresholds;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import static io.outboxcdc.admin.internal.state.SampleBuilder.healthy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class StageTest {
+    @Test
+    void aFaultMarksTheStageThatCausesIt() {
+        assertThat(failing(healthy().build())).isEmpty();
+        assertThat(failing(healthy().unreadable("refused"))).containsExactly("Database");
+        assertThat(failing(healthy().publicationWithoutTable().build())).containsExactly("Slot");
+        assertThat(failing(healthy().connector("PAUSED", "PAUSED").build())).containsExactly("Connector");
+        assertThat(failing(healthy().inactive().build())).containsExactly("Connector");
+        assertThat(failing(healthy().inactive().kafkaDown().build())).containsExactly("Topics");
+    }
+
+    @Test
+    void unresolvedOrUnreadableCountsAreNotHealthy() {
+        assertThat(Stage.topics(healthy().build(), Optional.of(Reading.known(51L)))
+                        .health())
+                .isEqualTo(Health.DEGRADED);
+        assertThat(Stage.consumers(Optional.of(Reading.unknown("denied")), List.of())
+                        .health())
+                .isEqualTo(Health.UNKNOWN);
+        assertThat(Stage.relay(Reading.known(new RelayFacts(0, 0, 0, 0))).health())
+                .isEqualTo(Health.FAILING);
+    }
+
+    private static Stream<String> failing(Observation sample) {
+        StateFinding finding = new StateDecision(Thresholds.USUAL).of(sample);
+        return Stream.of(
+                        Stage.database(sample.server()),
+                        Stage.slot(finding),
+                        Stage.connector(sample, finding.state()),
+                        Stage.topics(sample, Optional.empty()))
+                .filter(stage -> stage.health() == Health.FAILING)
+                .map(Stage::name);
+    }
+}

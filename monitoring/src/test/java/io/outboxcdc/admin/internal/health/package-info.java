@@ -1,0 +1,4 @@
+@NullMarked
+package io.outboxcdc.admin.internal.health;
+
+import org.jspecify.annotations.NullMarked;

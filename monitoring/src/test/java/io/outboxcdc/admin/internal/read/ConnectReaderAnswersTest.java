@@ -1,0 +1,216 @@
+package io.outboxcdc.admin.internal.read;
+
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
+/** What a worker answers that is not at work, on a real connection. */
+class ConnectReaderAnswersTest {
+
+    private HttpServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    @Test
+    void aWorkerThatDoesNotServeItsInterfaceYetIsStarting() {
+        answer(exchange -> {
+            byte[] page = "<html>Not Found</html>".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(404, page.length);
+            exchange.getResponseBody().write(page);
+            exchange.close();
+        });
+
+        assertThat(reason()).hasValueSatisfying(why -> assertThat(why).contains("is starting"));
+    }
+
+    /** What would break: its offset and its heartbeats are looked for under a name that nobody has. */
+    @Test
+    void aPrefixThatAConfigProviderFillsInIsTheOneThatHasGotFarthest() {
+        answer(exchange -> {
+            String json = exchange.getRequestURI().getPath().endsWith("/offsets")
+                    ? "{\"offsets\": [{\"partition\": {\"server\": \"former\"}, \"offset\": {\"lsn_proc\": 100}},"
+                            + " {\"partition\": {\"server\": \"shop\"}, \"offset\": {\"lsn_proc\": 500}}]}"
+                    : "{\"outbox\": {\"info\": {\"config\": {\"topic.prefix\": \"${env:NAME}\"}}, \"status\": {}}}";
+            byte[] body = json.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+
+        ConnectorFacts facts =
+                requireNonNull(read(Set.of("outbox")).value().orElseThrow().get("outbox"));
+
+        assertThat(facts.config()).containsEntry("topic.prefix", "shop");
+        assertThat(facts.offset().value().orElseThrow().flatMap(StoredOffset::processed))
+                .contains(new Lsn(500));
+    }
+
+    /** What would break: a login page in front of it counts for "no connectors", alerts end, and people deploy what is there. */
+    @ParameterizedTest
+    @CsvSource({"302,''", "200,''", "200,null", "200,[]"})
+    void whatIsNoAnswerOfKafkaConnectIsNotTakenForAnEmptyOne(int status, String body) {
+        answer(exchange -> {
+            byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
+            exchange.getResponseBody().write(bytes);
+            exchange.close();
+        });
+
+        assertThat(reason()).isPresent();
+    }
+
+    @Test
+    void aWorkerThatGivesItsReasonIsQuoted() {
+        answer(exchange -> {
+            byte[] reason = "{\"message\": \"a rebalance is under way\"}".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(409, reason.length);
+            exchange.getResponseBody().write(reason);
+            exchange.close();
+        });
+
+        assertThat(reason())
+                .hasValueSatisfying(why -> assertThat(why).endsWith("(HTTP 409): a rebalance is under way"));
+    }
+
+    /** What would break: one sample that never ends, and a monitor that is silent from then on. */
+    @Test
+    void aWorkerThatFreezesInTheMiddleOfItsAnswerIsGivenUp() {
+        answer(exchange -> {
+            exchange.sendResponseHeaders(200, 1000);
+            exchange.getResponseBody().write('{');
+            exchange.getResponseBody().flush();
+        });
+
+        assertThat(assertTimeoutPreemptively(Duration.ofSeconds(30), this::reason))
+                .hasValueSatisfying(why -> assertThat(why).contains("does not answer"));
+    }
+
+    /** What would break: a repair that is begun while the cluster rebalances fails, though the cluster would have answered. */
+    @Test
+    void aSlowAnswerIsWaitedForAsLongAsTheReaderMay() {
+        answer(exchange -> {
+            LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
+            exchange.sendResponseHeaders(200, 2);
+            exchange.getResponseBody().write("{}".getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+
+        assertThat(new ConnectReader(target(Set.of()), Duration.ofMillis(100))
+                        .read()
+                        .reason())
+                .hasValueSatisfying(why -> assertThat(why).contains("does not answer"));
+        assertThat(new ConnectReader(target(Set.of()), Duration.ofMinutes(1))
+                        .read()
+                        .value())
+                .isPresent();
+    }
+
+    /** What would break: with many connectors a sample takes a minute, just when Kafka is down. */
+    @Test
+    void aSilentKafkaIsWaitedForOnceAndNotForEachConnector() {
+        AtomicInteger asked = new AtomicInteger();
+        answer(exchange -> {
+            if (exchange.getRequestURI().getPath().endsWith("/offsets")) {
+                asked.incrementAndGet();
+                return;
+            }
+            byte[] all = "{\"a\": {}, \"b\": {}, \"c\": {}}".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, all.length);
+            exchange.getResponseBody().write(all);
+            exchange.close();
+        });
+
+        Map<String, ConnectorFacts> connectors =
+                read(Set.of("a", "b", "c")).value().orElseThrow();
+
+        assertThat(asked).hasValue(1);
+        assertThat(connectors.values())
+                .allSatisfy(one -> assertThat(one.offset().reason()).isPresent());
+    }
+
+    /** What would break: with many connectors a sample takes a minute, and nobody looks at the databases meanwhile. */
+    @Test
+    void ofAWorkerThatAnswersSlowlyEachConnectorsOffsetIsReadInItsTurn() {
+        Set<String> names = Set.of("a", "b", "c", "d", "e", "f");
+        answer(exchange -> {
+            if (exchange.getRequestURI().getPath().endsWith("/offsets")) {
+                LockSupport.parkNanos(Duration.ofMillis(800).toNanos());
+            }
+            byte[] all = "{\"a\": {}, \"b\": {}, \"c\": {}, \"d\": {}, \"e\": {}, \"f\": {}}"
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, all.length);
+            exchange.getResponseBody().write(all);
+            exchange.close();
+        });
+        ConnectReader reader = reader(names);
+
+        Set<String> first = told(reader);
+        Set<String> second = told(reader);
+
+        assertThat(first).isNotEmpty().hasSizeLessThan(names.size());
+        assertThat(second).isNotEmpty().doesNotContainAnyElementsOf(first);
+    }
+
+    private static Set<String> told(ConnectReader reader) {
+        return reader.read().value().orElseThrow().values().stream()
+                .filter(one -> one.offset().value().isPresent())
+                .map(ConnectorFacts::name)
+                .collect(Collectors.toSet());
+    }
+
+    private void answer(HttpHandler handler) {
+        server.createContext("/", handler);
+    }
+
+    private Optional<String> reason() {
+        return read(Set.of("outbox")).reason();
+    }
+
+    private Reading<Map<String, ConnectorFacts>> read(Set<String> watched) {
+        return reader(watched).read();
+    }
+
+    private ConnectReader reader(Set<String> watched) {
+        return new ConnectReader(target(watched));
+    }
+
+    private ConnectTarget target(Set<String> watched) {
+        URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+        return new ConnectTarget("main", url, Optional.empty(), Optional.empty(), watched, Map.of(), List.of());
+    }
+}

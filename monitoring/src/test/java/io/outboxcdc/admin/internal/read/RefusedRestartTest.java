@@ -1,0 +1,94 @@
+package io.outboxcdc.admin.internal.read;
+
+import com.sun.net.httpserver.HttpServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+/** Which tasks are started one by one when a worker refuses to restart their connector. That it helps is tested on a real worker. */
+class RefusedRestartTest {
+
+    private static final String FENCED = "Failed to perform fencable send to config topic";
+    private static final String TASKS = "/connectors/outbox/tasks/";
+
+    private final HttpServer worker;
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+
+    RefusedRestartTest() throws IOException {
+        worker = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    }
+
+    @AfterEach
+    void stop() {
+        worker.stop(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FENCED, "Cannot produce to config topic without claiming write privileges first"})
+    void aLeaderThatIsFencedIsAskedForEachTask(String reason) throws IOException {
+        refusing(reason, "FAILED").restart("outbox");
+
+        assertThat(requests).endsWith(TASKS + "0/restart", TASKS + "1/restart");
+    }
+
+    @Test
+    void aTaskThatRunsIsLeftAloneWhenOnlyFailedOnesAreMeant() throws IOException {
+        refusing(FENCED, "FAILED").restartFailed("outbox");
+
+        assertThat(requests).contains(TASKS + "1/restart").doesNotContain(TASKS + "0/restart");
+    }
+
+    @Test
+    void whereNoTaskIsMeantTheRefusalIsReported() {
+        ConnectReader connect = refusing(FENCED, "RUNNING");
+
+        assertThatIOException()
+                .isThrownBy(() -> connect.restartFailed("outbox"))
+                .withMessageContaining(FENCED);
+    }
+
+    /** The worker may still come to the first request. */
+    @Test
+    void anotherRefusalStartsNoTask() {
+        ConnectReader connect = refusing("Request timed out", "FAILED");
+
+        assertThatIOException().isThrownBy(() -> connect.restart("outbox"));
+        assertThat(requests).hasSize(1);
+    }
+
+    private ConnectReader refusing(String reason, String stateOfSecondTask) {
+        answer("/connectors/outbox/restart", 500, "{\"message\": \"" + reason + "\"}");
+        answer("/connectors/outbox/status", 200, """
+                {"tasks": [{"id": 0, "state": "RUNNING"}, {"id": 1, "state": "%s"}]}""".formatted(stateOfSecondTask));
+        answer(TASKS, 200, "{}");
+        worker.start();
+        URI url = URI.create("http://127.0.0.1:" + worker.getAddress().getPort());
+        return new ConnectReader(new ConnectTarget(
+                "main", url, Optional.empty(), Optional.empty(), Set.of("outbox"), Map.of(), List.of()));
+    }
+
+    private void answer(String path, int status, String json) {
+        worker.createContext(path, exchange -> {
+            requests.add(exchange.getRequestURI().getPath());
+            byte[] body = json.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(status, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+    }
+}

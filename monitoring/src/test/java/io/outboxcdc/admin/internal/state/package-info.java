@@ -1,0 +1,4 @@
+@NullMarked
+package io.outboxcdc.admin.internal.state;
+
+import org.jspecify.annotations.NullMarked;

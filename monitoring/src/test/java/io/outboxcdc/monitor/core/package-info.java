@@ -1,4 +1,0 @@
-@NullMarked
-package io.outboxcdc.monitor.core;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.outboxcdc.monitor.health;
-
-import org.jspecify.annotations.NullMarked;

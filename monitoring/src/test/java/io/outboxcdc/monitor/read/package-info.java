@@ -1,4 +1,0 @@
-@NullMarked
-package io.outboxcdc.monitor.read;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.outboxcdc.monitor.sample;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,121 @@
+package io.outboxcdc.admin.internal.health;
+
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.GroupLag;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.RelayFacts;
+import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.internal.state.StateFinding;
+import io.outboxcdc.admin.internal.state.Words;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+import static io.outboxcdc.admin.internal.health.Health.DEGRADED;
+import static io.outboxcdc.admin.internal.health.Health.FAILING;
+import static io.outboxcdc.admin.internal.health.Health.HEALTHY;
+import static io.outboxcdc.admin.internal.health.Health.NOT_MONITORED;
+import static io.outboxcdc.admin.internal.health.Health.UNKNOWN;
+
+/** One stage on an event's way. A fault is attributed to the stage that causes it. */
+public record Stage(String name, Health health, String detail) {
+    private static final int RELAY_LATE_SECONDS = 60;
+
+    public static Stage database(Reading<ServerFacts> server) {
+        return server.value()
+                .map(facts -> new Stage("Database", HEALTHY, "PostgreSQL " + facts.majorVersion()))
+                .orElseGet(() -> new Stage("Database", FAILING, server.reason().orElse("")));
+    }
+
+    public static Stage slot(StateFinding finding) {
+        Health health = switch (finding.state()) {
+            case OK -> HEALTHY;
+            case UNKNOWN -> UNKNOWN;
+            case MISSING, LOST, OFFSET_AHEAD, OFFSET_GAP, PUBLICATION_BROKEN, UNRESERVED, BLOCKED_BY_STANDBY -> FAILING;
+            case INACTIVE, HUNG_CLIENT, STALLED_DOWNSTREAM, BACKPRESSURE, HELD_BY_TRANSACTION, CATCHING_UP -> DEGRADED;
+        };
+        return new Stage("Slot", health, finding.state().name());
+    }
+
+    public static Stage connector(Observation sample, SlotState slot) {
+        boolean stalled = Set.of(SlotState.INACTIVE, SlotState.HUNG_CLIENT, SlotState.STALLED_DOWNSTREAM)
+                .contains(slot);
+        Optional<ConnectorFacts> facts =
+                sample.connector().flatMap(Reading::value).flatMap(found -> found);
+        if (facts.isEmpty()) {
+            Optional<String> unreachable = sample.connector().flatMap(Reading::reason);
+            if (sample.connector().isEmpty()) {
+                return stalled
+                        ? new Stage("Connector", FAILING, "not delivering")
+                        : new Stage("Connector", NOT_MONITORED, "no Connect URL");
+            }
+            return new Stage(
+                    "Connector",
+                    unreachable.isPresent() && !stalled ? UNKNOWN : FAILING,
+                    unreachable.orElse("does not exist"));
+        }
+        ConnectorFacts connector = facts.get();
+        if (!connector.saysRunning()) {
+            return new Stage(
+                    "Connector",
+                    FAILING,
+                    connector
+                            .firstFailure()
+                            .map(failure -> "task FAILED: " + failure.cause())
+                            .orElse(connector.state().equals("RUNNING") ? "no running task" : connector.state()));
+        }
+        if (stalled) {
+            return new Stage(
+                    "Connector",
+                    sample.kafka().flatMap(Reading::reason).isPresent() ? DEGRADED : FAILING,
+                    "RUNNING but not delivering");
+        }
+        return new Stage("Connector", HEALTHY, "RUNNING");
+    }
+
+    public static Stage relay(Reading<RelayFacts> reading) {
+        return reading.value()
+                .map(relay -> new Stage(
+                        "Relay",
+                        relay.instances() == 0
+                                ? FAILING
+                                : relay.oldestSeconds() > RELAY_LATE_SECONDS ? DEGRADED : HEALTHY,
+                        relay.describe()))
+                .orElseGet(() -> new Stage("Relay", UNKNOWN, reading.reason().orElse("")));
+    }
+
+    /** The count of unresolved dead letters is empty if Kafka is not configured. */
+    public static Stage topics(Observation sample, Optional<Reading<Long>> deadLetters) {
+        return sample.kafka()
+                .flatMap(Reading::reason)
+                .map(reason -> new Stage("Topics", FAILING, reason))
+                .or(() -> deadLetters.map(count -> counted("Topics", count, "unresolved dead letter")))
+                .orElse(new Stage("Topics", NOT_MONITORED, "no Kafka brokers"));
+    }
+
+    public static Stage consumers(Optional<Reading<Long>> parked, List<GroupLag> lags) {
+        Stage inbox = parked.map(count -> counted("Consumers", count, "parked inbox message"))
+                .orElse(new Stage("Consumers", NOT_MONITORED, "no inbox"));
+        return lags.isEmpty()
+                ? inbox
+                : new Stage(
+                        inbox.name,
+                        inbox.health,
+                        inbox.detail + "; lag "
+                                + Words.count(
+                                        lags.stream()
+                                                .mapToLong(GroupLag::records)
+                                                .sum(),
+                                        "record"));
+    }
+
+    private static Stage counted(String name, Reading<Long> count, String noun) {
+        return count.value()
+                .map(number -> new Stage(name, number == 0 ? HEALTHY : DEGRADED, Words.count(number, noun)))
+                .orElseGet(() ->
+                        new Stage(name, UNKNOWN, noun + "s: " + count.reason().orElse("")));
+    }
+}

@@ -1,0 +1,206 @@
+package io.outboxcdc.admin.internal.read;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Divergence;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.StreamSupport;
+
+/** Reads a Connect cluster: all connectors in one request, and the offsets of those that are watched. Not thread-safe. */
+public final class ConnectReader {
+
+    /** A monitor goes on without an answer that takes longer. */
+    private static final Duration BOUND = Duration.ofSeconds(3);
+
+    /** How much longer a request for an offset may continue in the background. */
+    private static final Duration FOR_OFFSETS = Duration.ofSeconds(30);
+
+    private static final Reading<Optional<StoredOffset>> NOT_WATCHED = Reading.unknown("not watched");
+    private static final String PREFIX = "topic.prefix";
+    /** Begins a reference to a config provider. */
+    private static final String REFERENCE = "${";
+
+    private final ConnectTarget target;
+    private final ConnectClient client;
+    private final OffsetRequests requests;
+
+    /** What a config provider puts in for each connector's {@code topic.prefix}, which only the worker knows. */
+    private final Map<String, String> prefixes = new ConcurrentHashMap<>();
+
+    /** Reads this cluster, and waits for no answer longer than a monitor can. */
+    public ConnectReader(ConnectTarget target) {
+        this(target, BOUND);
+    }
+
+    /** Reads this cluster, and waits for each answer as long as {@code bound}. */
+    public ConnectReader(ConnectTarget target, Duration bound) {
+        this.target = target;
+        this.client = new ConnectClient(target.url(), target.user(), target.password(), bound);
+        ConnectClient patient =
+                new ConnectClient(target.url(), target.user(), target.password(), bound.plus(FOR_OFFSETS));
+        this.requests = new OffsetRequests(target.url(), bound, connector -> offset(patient, connector));
+    }
+
+    /** All connectors by name, with freshly requested offsets. */
+    public Reading<Map<String, ConnectorFacts>> read() {
+        return read(Map.of());
+    }
+
+    /** The same for repeated sampling: given a connector's slot, its offset is requested only when it could show something new. */
+    public Reading<Map<String, ConnectorFacts>> read(Map<String, SlotPosition> slots) {
+        try {
+            JsonNode all = client.connectors();
+            List<ConnectorFacts> watched = target.connectors().stream()
+                    .filter(all::has)
+                    .map(name -> facts(name, all.path(name), NOT_WATCHED))
+                    .toList();
+            Map<String, Reading<Optional<StoredOffset>>> offsets = requests.read(watched, slots);
+            Map<String, ConnectorFacts> found = new HashMap<>();
+            all.properties()
+                    .forEach(connector -> found.put(
+                            connector.getKey(),
+                            facts(
+                                    connector.getKey(),
+                                    connector.getValue(),
+                                    offsets.getOrDefault(connector.getKey(), NOT_WATCHED))));
+            return Reading.known(found);
+        } catch (ConnectRestException e) {
+            return Reading.unknown(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Starts the connector's failed parts again. */
+    public void restartFailed(String connector) throws IOException {
+        change(() -> client.restart(connector, true));
+    }
+
+    /** Starts the connector and all its tasks again. */
+    public void restart(String connector) throws IOException {
+        change(() -> client.restart(connector, false));
+    }
+
+    private static void change(Runnable request) throws IOException {
+        try {
+            request.run();
+        } catch (ConnectRestException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Stops the connector; its offsets stay. */
+    public void stop(String connector) throws IOException {
+        change(() -> client.send("PUT", ConnectClient.path(connector) + "/stop"));
+    }
+
+    private ConnectorFacts facts(String name, JsonNode json, Reading<Optional<StoredOffset>> offset) {
+        JsonNode status = json.path("status");
+        List<ConnectorFacts.Task> tasks = new ArrayList<>();
+        for (JsonNode task : status.path("tasks")) {
+            tasks.add(new ConnectorFacts.Task(
+                    task.path("id").asInt(),
+                    task.path("state").asText("UNASSIGNED"),
+                    TaskFailure.of(task.path("trace").asText(""))));
+        }
+        return new ConnectorFacts(
+                name,
+                status.path("connector").path("version").asText(""),
+                status.path("connector").path("state").asText("UNASSIGNED"),
+                tasks,
+                config(name, json),
+                offset);
+    }
+
+    private Map<String, String> config(String name, JsonNode connector) {
+        Map<String, String> config = new HashMap<>();
+        for (Map.Entry<String, JsonNode> setting :
+                connector.path("info").path("config").properties()) {
+            config.put(setting.getKey(), setting.getValue().asText(""));
+        }
+        config.computeIfPresent(
+                PREFIX, (key, value) -> value.contains(REFERENCE) ? prefixes.getOrDefault(name, value) : value);
+        return config;
+    }
+
+    private Reading<Optional<StoredOffset>> offset(ConnectClient patient, ConnectorFacts connector) {
+        String name = connector.name();
+        String prefix = connector.config().getOrDefault(PREFIX, "");
+        try {
+            JsonNode answer = patient.get(ConnectClient.path(name) + "/offsets");
+            if (prefix.contains(REFERENCE)) {
+                farthest(answer).ifPresent(found -> prefixes.put(name, found));
+            }
+            return Reading.known(stored(answer, prefixes.getOrDefault(name, prefix)));
+        } catch (ConnectRestException e) {
+            return Reading.unknown(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The prefix under which the connector has got farthest: that of now, of all that it ever had. */
+    private static Optional<String> farthest(JsonNode answer) {
+        return StreamSupport.stream(answer.path("offsets").spliterator(), false)
+                .max(Comparator.comparingLong(partition -> offset(partition.path("offset"))
+                        .farthest()
+                        .map(Lsn::position)
+                        .orElse(0L)))
+                .map(ConnectReader::server);
+    }
+
+    private static String server(JsonNode partition) {
+        return partition.at("/partition/server").asText("");
+    }
+
+    /** The offset under the connector's own {@code topic.prefix}: Connect keeps those of former prefixes too. */
+    static Optional<StoredOffset> stored(JsonNode answer, String prefix) {
+        for (JsonNode partition : answer.path("offsets")) {
+            if (server(partition).equals(prefix)) {
+                return Optional.of(offset(partition.path("offset")));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static StoredOffset offset(JsonNode json) {
+        Optional<Instant> time = json.path("ts_usec").canConvertToLong()
+                ? Optional.of(Instant.EPOCH.plus(json.path("ts_usec").asLong(), ChronoUnit.MICROS))
+                : Optional.empty();
+        return new StoredOffset(
+                lsn(json, "lsn_commit"),
+                lsn(json, "lsn_proc"),
+                lsn(json, "lsn"),
+                time,
+                Optional.of(json.path("outbox_timeline").asInt()).filter(timeline -> timeline > 0),
+                divergence(json),
+                Optional.of(json.path("delivery_guard"))
+                        .filter(JsonNode::isBoolean)
+                        .map(JsonNode::asBoolean));
+    }
+
+    private static Optional<Divergence> divergence(JsonNode json) {
+        Instant at = Instant.ofEpochMilli(json.path("outbox_abandoned_at").asLong());
+        return lsn(json, "outbox_abandoned_from")
+                .flatMap(from -> lsn(json, "outbox_abandoned_to").map(to -> new Divergence(from, to, at)));
+    }
+
+    private static Optional<Lsn> lsn(JsonNode json, String field) {
+        return json.path(field).canConvertToLong()
+                ? Optional.of(new Lsn(json.path(field).asLong()))
+                : Optional.empty();
+    }
+}

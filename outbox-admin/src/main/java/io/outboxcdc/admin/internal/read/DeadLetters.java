@@ -1,0 +1,56 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.internal.state.KafkaFacts;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** The dead letters that were read, by the connector's name. Not thread-safe. */
+final class DeadLetters {
+
+    private final Map<TopicPartition, Long> firstEnds = new HashMap<>();
+    private final Map<TopicPartition, Long> newest = new HashMap<>();
+    private final Map<String, Long> counts = new HashMap<>();
+    private final Map<String, NavigableMap<Instant, Long>> times = new HashMap<>();
+
+    /** Records before {@code end} came while no monitor looked. */
+    void firstSeen(TopicPartition partition, long end) {
+        firstEnds.put(partition, end);
+    }
+
+    /**
+     * Adds one. It is news from when it is seen, since its record can have the time of a row that waited long. Of one that was
+     * there before the monitor only this is known: it came no earlier than its record's time, nor than the ones before it.
+     */
+    void add(ConsumerRecord<?, ?> record, List<String> connectors, Instant now) {
+        TopicPartition from = new TopicPartition(record.topic(), record.partition());
+        Instant written = Instant.ofEpochMilli(newest.merge(from, record.timestamp(), Math::max));
+        boolean before = record.offset() < firstEnds.getOrDefault(from, 0L);
+        Instant since = before && written.isBefore(now) ? written : now;
+        for (String connector : connectors) {
+            counts.merge(connector, 1L, Long::sum);
+            // By the second, so that a flood of them takes no more memory than a few.
+            times.computeIfAbsent(connector, unknown -> new TreeMap<>())
+                    .merge(since.truncatedTo(ChronoUnit.SECONDS), 1L, Long::sum);
+        }
+    }
+
+    long count(String connector) {
+        return counts.getOrDefault(connector, 0L);
+    }
+
+    /** How many came when. Those that lie ahead, after the clock was set back, are forgotten. */
+    Map<Instant, Long> recent(String connector, Instant now) {
+        NavigableMap<Instant, Long> all = times.getOrDefault(connector, new TreeMap<>());
+        all.headMap(now.minus(KafkaFacts.RECENTLY), true).clear();
+        all.tailMap(now, false).clear();
+        return Map.copyOf(all);
+    }
+}

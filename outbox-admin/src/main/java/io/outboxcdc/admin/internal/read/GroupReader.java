@@ -1,0 +1,124 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.internal.state.GroupLag;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+
+/** Asks the brokers how far consumer groups are. Not thread-safe. */
+public final class GroupReader implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupReader.class);
+    private static final Duration BOUND = Duration.ofSeconds(2);
+    private static final String CONFIG_PROVIDERS = "config.providers";
+
+    private final Properties settings;
+    private final List<String> groups;
+    private @Nullable Admin admin;
+    private String complaint = "";
+
+    /** Reads these groups, with these settings of Kafka's consumer. */
+    public GroupReader(Map<String, String> kafka, List<String> groups) {
+        this.groups = groups;
+        this.settings = settings(kafka);
+        settings.put(AdminClientConfig.CLIENT_ID_CONFIG, PostgresReader.APPLICATION_NAME);
+        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, Long.toString(BOUND.toMillis()));
+        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(BOUND.toMillis()));
+    }
+
+    /** What an admin client understands of a consumer's settings, and what tells it the secrets in them. */
+    public static Properties settings(Map<?, ?> kafka) {
+        Properties understood = new Properties();
+        kafka.forEach((key, value) -> {
+            String name = String.valueOf(key);
+            if (AdminClientConfig.configNames().contains(name) || name.startsWith(CONFIG_PROVIDERS)) {
+                understood.put(name, value);
+            }
+        });
+        return understood;
+    }
+
+    /** The lags by group and topic; none when the brokers do not answer, since an old lag would look like a new one. */
+    public List<GroupLag> read() {
+        try {
+            List<GroupLag> lags = ask(open());
+            complaint = "";
+            return lags;
+        } catch (KafkaException | ExecutionException e) {
+            complain(String.valueOf(e.getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return List.of();
+    }
+
+    @Override
+    public void close() {
+        if (admin != null) {
+            admin.close(BOUND);
+        }
+    }
+
+    /** Once for each reason, not with each sample. */
+    private void complain(String reason) {
+        if (!reason.equals(complaint)) {
+            LOG.warn("The lag of the consumer groups {} cannot be read: {}", groups, reason);
+        }
+        complaint = reason;
+    }
+
+    private Admin open() {
+        Admin existing = admin;
+        if (existing == null) {
+            existing = Admin.create(settings);
+            admin = existing;
+        }
+        return existing;
+    }
+
+    private List<GroupLag> ask(Admin open) throws ExecutionException, InterruptedException {
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = open.listConsumerGroupOffsets(groups.stream()
+                        .collect(Collectors.toMap(group -> group, group -> new ListConsumerGroupOffsetsSpec())))
+                .all()
+                .get();
+        Map<TopicPartition, OffsetSpec> partitions = new HashMap<>();
+        committed
+                .values()
+                .forEach(offsets -> offsets.keySet().forEach(one -> partitions.put(one, OffsetSpec.latest())));
+        Map<TopicPartition, ListOffsetsResultInfo> ends = open.listOffsets(
+                        partitions, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
+                .all()
+                .get();
+        List<GroupLag> lags = new ArrayList<>();
+        committed.forEach((group, offsets) -> {
+            Map<String, Long> byTopic = new TreeMap<>();
+            offsets.forEach((partition, offset) -> {
+                long end = Objects.requireNonNull(ends.get(partition)).offset();
+                byTopic.merge(partition.topic(), Math.max(0, end - offset.offset()), Long::sum);
+            });
+            byTopic.forEach((topic, records) -> lags.add(new GroupLag(group, topic, records)));
+        });
+        return lags;
+    }
+}

@@ -1,0 +1,246 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.KafkaFacts;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Shard;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Sees heartbeats and dead letters as a consumer of events would, committed ones only. Belongs to no consumer group and
+ * commits nothing. Not thread-safe.
+ *
+ * <p>The time of the newest heartbeat covers the connector, its producer and the brokers. What lies before them, from the
+ * WAL to the connector, shows in the slot's confirmation.
+ */
+public final class KafkaReader implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaReader.class);
+    private static final Duration BOUND = Duration.ofSeconds(2);
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final int MOST_POLLS = 20;
+    private static final Pattern TOPIC_SETTING = Pattern.compile(
+            "topic\\.(delimiter|heartbeat\\.name)|topic\\.(heartbeat\\.)?prefix|transforms(\\.[^.]+\\.(type|dead\\.letter\\.topic))?");
+
+    private final Properties settings = new Properties();
+    private final Map<TopicPartition, List<String>> connectorsOf = new HashMap<>();
+    private final Heartbeats heartbeats = new Heartbeats();
+    private final DeadLetters deadLetters = new DeadLetters();
+    private final Set<TopicPartition> heartbeatPartitions = new HashSet<>();
+    /** Where to read on after a topic was away. */
+    private final Map<TopicPartition, Long> next = new HashMap<>();
+
+    private @Nullable Consumer<byte[], byte[]> consumer;
+    private boolean first = true;
+    private int failures;
+    private String told = "";
+
+    /** Reads with these settings of Kafka's consumer. */
+    public KafkaReader(Map<String, String> kafka) {
+        settings.putAll(kafka);
+        settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+        settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false");
+        settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, "false");
+        settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "latest");
+        settings.put(ConsumerConfig.CLIENT_ID_CONFIG, PostgresReader.APPLICATION_NAME);
+        settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, Long.toString(BOUND.toMillis()));
+        settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(BOUND.toMillis()));
+        settings.put(ConsumerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, "5000");
+    }
+
+    KafkaReader(Consumer<byte[], byte[]> consumer) {
+        this.consumer = consumer;
+    }
+
+    /** What is new since the last reading, added to what was seen before; by the connector's name. */
+    public Reading<Map<String, KafkaFacts>> read(List<ConnectorFacts> connectors) {
+        try {
+            Consumer<byte[], byte[]> open = open();
+            assign(open, connectors);
+            poll(open);
+        } catch (KafkaException e) {
+            String failure = (e instanceof RetriableException ? "Kafka does not answer: " : "Kafka cannot be read: ")
+                    + e.getMessage()
+                    // That of a client that cannot be made is in the cause alone.
+                    + (e.getCause() instanceof KafkaException cause ? ": " + cause.getMessage() : "");
+            tell(failure);
+            return Reading.unknown(failure);
+        }
+        failures = 0;
+        told = "";
+        Instant now = Instant.now();
+        return Reading.known(connectors.stream()
+                .collect(Collectors.toMap(
+                        ConnectorFacts::name,
+                        connector -> new KafkaFacts(
+                                heartbeats.newest(connector.name()),
+                                deadLetters.count(connector.name()),
+                                deadLetters.recent(connector.name(), now)))));
+    }
+
+    /** Once for each reason, and not of the first try: where everything starts at once, a healthy Kafka can be late. */
+    private void tell(String failure) {
+        failures++;
+        if (failures > 1 && !failure.equals(told)) {
+            LOG.warn("Cannot read heartbeats and dead letters. {}", failure);
+            told = failure;
+        }
+    }
+
+    @Override
+    public void close() {
+        if (consumer != null) {
+            consumer.close(CloseOptions.timeout(Duration.ofMillis(500)));
+        }
+    }
+
+    /** The topic that Debezium writes heartbeats of a connector to. */
+    static String heartbeatTopic(Map<String, String> config) {
+        return Pipeline.of(config).heartbeatTopic().orElse("");
+    }
+
+    /** The topics of the dead letters of a connector's routers; empty without such a router. */
+    static List<String> deadLetterTopics(Map<String, String> config) {
+        return Pipeline.of(config).routers().stream()
+                .filter(router -> !router.stock())
+                .map(router -> router.options().text("dead.letter.topic").orElse("outbox.dead-letter"))
+                .toList();
+    }
+
+    /** Those of a connector's settings that name the topics which are read here; none of them is a secret. */
+    public static Map<String, String> topicSettings(Map<String, String> config) {
+        return config.entrySet().stream()
+                .filter(entry -> TOPIC_SETTING.matcher(entry.getKey()).matches())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private Consumer<byte[], byte[]> open() {
+        Consumer<byte[], byte[]> existing = consumer;
+        if (existing == null) {
+            existing = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+            consumer = existing;
+        }
+        return existing;
+    }
+
+    /** Topics appear when they are first written to, so they are looked for until they are there. */
+    private void assign(Consumer<byte[], byte[]> open, List<ConnectorFacts> connectors) {
+        Map<TopicPartition, List<String>> wanted = new HashMap<>();
+        Set<TopicPartition> ofHeartbeats = new HashSet<>();
+        Map<String, List<PartitionInfo>> topics = open.listTopics(BOUND);
+        for (ConnectorFacts connector : connectors) {
+            String heartbeat = heartbeatTopic(connector.config());
+            boolean counted =
+                    Shard.of(connector.name()).follows(connectors.stream().map(ConnectorFacts::name));
+            List<String> names = new ArrayList<>(counted ? List.of() : deadLetterTopics(connector.config()));
+            names.add(heartbeat);
+            for (String name : names) {
+                for (var partition : topics.getOrDefault(name, List.of())) {
+                    TopicPartition one = new TopicPartition(name, partition.partition());
+                    // Unless somebody names another one, connectors share a dead-letter topic.
+                    wanted.computeIfAbsent(one, unknown -> new ArrayList<>()).add(connector.name());
+                    if (name.equals(heartbeat)) {
+                        ofHeartbeats.add(one);
+                    }
+                }
+            }
+        }
+        Set<TopicPartition> fresh = new HashSet<>(wanted.keySet());
+        fresh.removeAll(connectorsOf.keySet());
+        if (wanted.equals(connectorsOf)) {
+            first &= connectors.isEmpty();
+            return;
+        }
+        open.assign(wanted.keySet());
+        place(open, fresh, ofHeartbeats);
+        first = false;
+        connectorsOf.clear();
+        connectorsOf.putAll(wanted);
+        heartbeatPartitions.clear();
+        heartbeatPartitions.addAll(ofHeartbeats);
+    }
+
+    /**
+     * A little back in heartbeats, so that the last one is seen. Dead letters of the last minutes at first, so that none is
+     * missed in a restart; then all of a new topic, whose records can have an older time. A topic that was away for a moment, as while a
+     * broker starts, is read on.
+     */
+    private void place(Consumer<byte[], byte[]> open, Set<TopicPartition> fresh, Set<TopicPartition> ofHeartbeats) {
+        Map<TopicPartition, Long> ends = open.endOffsets(fresh, BOUND);
+        Map<TopicPartition, Long> begins = open.beginningOffsets(fresh, BOUND);
+        long recently = System.currentTimeMillis() - KafkaFacts.RECENTLY.toMillis();
+        Map<TopicPartition, OffsetAndTimestamp> recent = open.offsetsForTimes(
+                fresh.stream().collect(Collectors.toMap(Function.identity(), one -> recently)), BOUND);
+        long back = 20;
+        for (TopicPartition one : fresh) {
+            long end = ends.getOrDefault(one, 0L);
+            long begin = begins.getOrDefault(one, 0L);
+            long from = next.getOrDefault(one, -1L);
+            if (ofHeartbeats.contains(one)) {
+                from = Math.max(begin, end - back);
+            } else if (from < begin || from > end) {
+                from = begin;
+                if (first) {
+                    OffsetAndTimestamp found = recent.get(one);
+                    from = found == null ? end : found.offset();
+                    deadLetters.firstSeen(one, end);
+                }
+            }
+            open.seek(one, from);
+            next.put(one, from);
+        }
+    }
+
+    private void poll(Consumer<byte[], byte[]> open) {
+        if (connectorsOf.isEmpty()) {
+            return;
+        }
+        for (int i = 0; i < MOST_POLLS; i++) {
+            var records = open.poll(POLL);
+            if (records.isEmpty()) {
+                return;
+            }
+            for (ConsumerRecord<byte[], byte[]> record : records) {
+                take(record);
+            }
+        }
+    }
+
+    private void take(ConsumerRecord<byte[], byte[]> record) {
+        TopicPartition from = new TopicPartition(record.topic(), record.partition());
+        List<String> connectors = connectorsOf.getOrDefault(from, List.of());
+        if (!heartbeatPartitions.contains(from)) {
+            next.put(from, record.offset() + 1);
+            deadLetters.add(record, connectors, Instant.now());
+            return;
+        }
+        heartbeats.add(record, connectors);
+    }
+}

@@ -1,0 +1,53 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.PublicationFacts;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.TableName;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads each slot's catalog objects. Remembers the connectors' pipelines, because a sample reads Connect after the database. */
+final class Publications {
+
+    private final Map<ExpectedSlot, Pipeline> pipelines = new HashMap<>();
+    private final Map<ExpectedSlot, List<TableId>> tables = new HashMap<>();
+
+    Publications(List<ExpectedSlot> slots) {
+        slots.forEach(slot -> pipelines.put(slot, slot.assumedPipeline()));
+    }
+
+    Map<String, PublicationFacts> read(Connection connection) throws SQLException {
+        Map<String, PublicationFacts> found = new HashMap<>();
+        for (Map.Entry<ExpectedSlot, Pipeline> slot : Map.copyOf(pipelines).entrySet()) {
+            found.put(slot.getKey().slot(), read(connection, slot.getKey(), slot.getValue()));
+        }
+        return found;
+    }
+
+    PublicationFacts read(Connection connection, ExpectedSlot slot, Pipeline pipeline) throws SQLException {
+        pipelines.put(slot, pipeline);
+        PublicationFacts found = new PublicationFacts(
+                pipeline, new CatalogReader(connection).read(pipeline, slot.tableId()), slot.accepted());
+        tables.put(slot, found.tables(slot));
+        return found;
+    }
+
+    /** A slot's outboxes as last read; never empty. */
+    List<TableName> tables(ExpectedSlot slot) {
+        return tables.getOrDefault(slot, List.of(slot.tableId())).stream()
+                .map(id -> new TableName(id.schema(), id.name()))
+                .toList();
+    }
+
+    /** The outbox whose registry tracks the slot. */
+    TableName table(ExpectedSlot slot) {
+        return tables(slot).get(0);
+    }
+}

@@ -1,0 +1,65 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.RelayFacts;
+import io.outboxcdc.sql.TableName;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What waits for the polling relay, where {@code sql/65_polling.sql} was applied. */
+final class RelayReading {
+
+    private final Connection connection;
+
+    RelayReading(Connection connection) {
+        this.connection = connection;
+    }
+
+    /**
+     * The relay that is furthest behind; empty without relay tables. A failure affects only this answer.
+     *
+     * @param own the outboxes of the monitored slots; another service's relay need not be readable
+     */
+    Optional<Reading<RelayFacts>> read(List<TableName> own) {
+        try {
+            Queries queries = new Queries(connection);
+            List<Map.Entry<TableName, Boolean>> tables = queries.list(
+                    ServerSql.RELAY_TABLES,
+                    row -> Map.entry(new TableName(row.getString(1), row.getString(2)), row.getBoolean(3)));
+            List<RelayFacts> relays = new ArrayList<>();
+            for (Map.Entry<TableName, Boolean> table : tables) {
+                if (table.getValue()) {
+                    relays.add(read(queries, table.getKey()));
+                } else if (relays.isEmpty() && (own.isEmpty() || own.contains(table.getKey()))) {
+                    return Optional.of(Reading.unknown(
+                            "the monitor's user may not read the relay's tables; apply sql/65_polling.sql"));
+                }
+            }
+            return relays.stream()
+                    .max(Comparator.comparingDouble(RelayFacts::oldestSeconds))
+                    .map(Reading::known);
+        } catch (SQLException e) {
+            return Optional.of(Reading.unknown(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private static RelayFacts read(Queries queries, TableName table) throws SQLException {
+        int shards = queries.list(
+                        "SELECT count(*) FROM " + table.related("shard").sql(), row -> row.getInt(1))
+                .get(0);
+        Queries.RowMapper<RelayFacts> mapper = row -> new RelayFacts(
+                row.getLong("waiting"),
+                Math.max(0, row.getDouble("oldest")),
+                row.getInt("attempts"),
+                row.getInt("instances"));
+        return queries.list(table.rewriteOutbox(ServerSql.relay(shards)), mapper)
+                .get(0);
+    }
+}

@@ -1,0 +1,194 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.catalog.ServerSettings;
+import io.outboxcdc.admin.internal.read.Capabilities.Source;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.OutboxFacts;
+import io.outboxcdc.admin.internal.state.Promotion;
+import io.outboxcdc.admin.internal.state.PublicationFacts;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.RelayFacts;
+import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.admin.internal.state.ServerFacts.Holder;
+import io.outboxcdc.admin.internal.state.ServerFacts.OpenWriter;
+import io.outboxcdc.admin.internal.state.ServerFacts.Registration;
+import io.outboxcdc.admin.internal.state.ServerFacts.StandbySlot;
+import io.outboxcdc.admin.internal.state.ServerFacts.Wal;
+import io.outboxcdc.admin.internal.state.SlotFacts;
+import io.outboxcdc.sql.TableName;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.OffsetDateTime;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** One sample of one server. */
+final class ServerReading {
+
+    private final Connection connection;
+    private final Queries queries;
+    private final DatabaseTarget target;
+    private final Replies replies;
+    private final Capabilities capabilities;
+    private final int version;
+
+    ServerReading(Connection connection, DatabaseTarget target, Replies replies, Capabilities capabilities)
+            throws SQLException {
+        this.connection = connection;
+        this.queries = new Queries(connection);
+        this.target = target;
+        this.replies = replies;
+        this.version = connection.getMetaData().getDatabaseMajorVersion();
+        if (version < ServerSql.LEAST_VERSION) {
+            throw new SQLException("the server is PostgreSQL " + version + ", and 14 or newer is needed");
+        }
+        this.capabilities = capabilities;
+        capabilities.probe(connection);
+    }
+
+    ServerFacts read(Publications source, Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay)
+            throws SQLException {
+        // First, so that a fault is never taken for one of the registration that has mended it meanwhile.
+        Map<String, Registration> registered = registered(source);
+        // The slots before the heads: a slot that is read first can only be behind them.
+        List<SlotRows.Row> rows = slots();
+        Wal wal = wal();
+        List<OpenWriter> writers = writers();
+        Map<String, PublicationFacts> publications = source.read(connection);
+        ServerSettings settings = new CatalogReader(connection).server();
+        try (PreparedStatement query = connection.prepareStatement(ServerSql.server(capabilities));
+                ResultSet row = query.executeQuery()) {
+            row.next();
+            Lsn head = Lsn.parse(row.getString("head"));
+
+            return new ServerFacts(
+                    version,
+                    row.getString("system_identifier"),
+                    row.getObject("started", OffsetDateTime.class).toInstant(),
+                    row.getInt("timeline"),
+                    promotion(row.getInt("timeline")),
+                    row.getBoolean("in_recovery"),
+                    head,
+                    Lsn.parse(row.getString("flushed")),
+                    Lsn.parse(row.getString("checkpoint")),
+                    settings,
+                    wal,
+                    ours(rows),
+                    holders(rows, head, wal, settings.walSegmentBytes()),
+                    writers,
+                    standbys(row.getString("standby_slots"), rows),
+                    List.of(),
+                    publications,
+                    outboxes,
+                    registered,
+                    relay);
+        }
+    }
+
+    private Map<String, Registration> registered(Publications source) throws SQLException {
+        Map<String, Registration> slots = new HashMap<>();
+        for (ExpectedSlot expected : target.slots()) {
+            TableName table = source.table(expected);
+            if (new TableReading(connection).isReadable(table.related("slot"))) {
+                queries.first(table.rewriteOutbox(ServerSql.REGISTERED), ServerReading::registration, expected.slot())
+                        .ifPresent(found -> slots.put(expected.slot(), found));
+            }
+        }
+        return slots;
+    }
+
+    private static Registration registration(ResultSet row) throws SQLException {
+        return new Registration(
+                Lsn.parse(row.getString(2)),
+                row.getObject(3, OffsetDateTime.class).toInstant(),
+                row.getBoolean(4),
+                row.getBoolean(5));
+    }
+
+    private Optional<Promotion> promotion(int timeline) throws SQLException {
+        Queries.RowMapper<Promotion> mapper = row -> new Promotion(Lsn.parse(row.getString(1)), row.getDouble(2));
+        return timeline == 1 || !capabilities.has(Source.WAL_FILES) || !capabilities.has(Source.CONTROL_FILE)
+                ? Optional.empty()
+                : queries.first(ServerSql.PROMOTION, mapper, timeline);
+    }
+
+    private List<SlotRows.Row> slots() throws SQLException {
+        Object expected = target.slots().stream().map(ExpectedSlot::slot).toArray(String[]::new);
+        return queries.list(ServerSql.slots(capabilities), row -> SlotRows.read(row, replies), expected);
+    }
+
+    /** The logical slots of this database; one of the same name elsewhere is not the one that is expected. */
+    private Map<String, SlotFacts> ours(List<SlotRows.Row> rows) throws SQLException {
+        String database = connection.getCatalog();
+        Map<String, SlotFacts> slots = new HashMap<>();
+        for (SlotRows.Row row : rows) {
+            if (row.logical() && row.facts().database().equals(database)) {
+                slots.put(row.facts().name(), row.facts());
+            }
+        }
+        return slots;
+    }
+
+    private static List<Holder> holders(List<SlotRows.Row> rows, Lsn head, Wal wal, long segmentBytes) {
+        Stream<Holder> slots = rows.stream()
+                .map(row -> new Holder(
+                        row.facts().name(),
+                        row.logical() ? Holder.Kind.LOGICAL_SLOT : Holder.Kind.PHYSICAL_SLOT,
+                        row.facts().active(),
+                        row.facts().retainedBytes(head),
+                        row.facts().heldBeforeConfirmBytes()));
+        Holder archiver =
+                new Holder("", Holder.Kind.ARCHIVER, !wal.archiverFailing(), wal.readyToArchive() * segmentBytes, 0);
+        return Stream.concat(slots, Stream.of(archiver))
+                .sorted((one, other) -> Long.compare(other.retainedBytes(), one.retainedBytes()))
+                .toList();
+    }
+
+    private static List<StandbySlot> standbys(String setting, List<SlotRows.Row> rows) {
+        return Stream.of(setting.split(","))
+                .map(name -> name.strip().replace("\"", ""))
+                .filter(name -> !name.isEmpty())
+                .map(name -> {
+                    Optional<SlotFacts> slot = rows.stream()
+                            .map(SlotRows.Row::facts)
+                            .filter(facts -> facts.name().equals(name))
+                            .findFirst();
+                    return new StandbySlot(
+                            name, slot.isPresent(), slot.map(SlotFacts::active).orElse(false));
+                })
+                .toList();
+    }
+
+    private Wal wal() throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(ServerSql.wal(capabilities));
+                ResultSet row = query.executeQuery()) {
+            row.next();
+            WalVolume volume = WalVolume.of(target, row.getLong("bytes"));
+            return new Wal(
+                    row.getLong("bytes"),
+                    row.getLong("ready"),
+                    row.getBoolean("archiver_failing"),
+                    volume.free(),
+                    volume.total());
+        }
+    }
+
+    private List<OpenWriter> writers() throws SQLException {
+        return queries.list(
+                ServerSql.WRITERS,
+                row -> new OpenWriter(
+                        row.getBoolean("prepared"),
+                        row.getString("id"),
+                        row.getDouble("seconds"),
+                        Optional.ofNullable(row.getString("application"))));
+    }
+}

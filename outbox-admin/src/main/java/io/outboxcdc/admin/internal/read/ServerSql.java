@@ -1,0 +1,226 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.internal.read.Capabilities.Source;
+
+/**
+ * The statements, for PostgreSQL 14 to 18. A role with {@code pg_monitor} may run all of them; none takes a lock that a
+ * writer could wait for.
+ */
+final class ServerSql {
+
+    static final int LEAST_VERSION = 14;
+
+    /** The ends of the WAL; on a standby what has been replayed. */
+    private static final String HEADS = """
+            SELECT pg_is_in_recovery() AS in_recovery,
+                CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS head,
+                CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END AS flushed
+            """;
+
+    static final String HEAD = "SELECT h.head::text FROM (" + HEADS + ") h";
+
+    /** Takes a table; no row unless it exists and may be read. */
+    static final String READABLE = """
+            SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+            WHERE n.nspname = ? AND c.relname = ? AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
+            """;
+
+    /** By way of JSON, since the table of older scripts lacks owes_events. A running recovery holds the advisory lock. */
+    static final String REGISTERED = """
+            SELECT slot_name::text, registered_lsn::text, registered_at, (to_jsonb(r) ->> 'owes_events')::boolean,
+                EXISTS (SELECT FROM pg_locks WHERE locktype = 'advisory' AND granted
+                    AND (classid::bigint << 32 | objid::bigint) = hashtextextended('outboxctl slot recover ' || slot_name, 0))
+            FROM public.outbox_slot r WHERE slot_name = ?""";
+
+    /** A commit must not wait for a standby, which may be the very fault. */
+    static final String BEGIN_TO_WRITE = "SET TRANSACTION READ WRITE; SET LOCAL synchronous_commit = local";
+
+    static final String KEEP_EVENTS = "SELECT public.outbox_keep_events(?::name, ?::pg_lsn, ?::pg_lsn)";
+
+    /**
+     * Where and when a timeline began; no row when that is not known any more. The file that says it exactly needs more than
+     * pg_monitor. Until the first checkpoint the control file has the end of the timeline's first record, and then the
+     * beginning of the last checkpoint.
+     */
+    static final String PROMOTION = """
+            SELECT p.position::text, extract(epoch FROM clock_timestamp() - p.time) AS seconds_ago
+            FROM (SELECT least(
+                    (SELECT min_recovery_end_lsn FROM pg_control_recovery() WHERE min_recovery_end_timeline = t.id),
+                    (SELECT redo_lsn FROM pg_control_checkpoint() WHERE timeline_id = t.id)) AS position,
+                (SELECT max(modification) FROM pg_ls_waldir() WHERE name LIKE '%.history') AS time
+                FROM (SELECT ?::int AS id) t) p
+            WHERE p.position IS NOT NULL AND p.time IS NOT NULL
+            """;
+
+    static final String WRITERS = """
+            SELECT false AS prepared, pid::text AS id, age(backend_xid) AS xid_age,
+                extract(epoch FROM clock_timestamp() - xact_start) AS seconds,
+                nullif(application_name, '') AS application
+            FROM pg_stat_activity WHERE backend_xid IS NOT NULL AND pid <> pg_backend_pid()
+            UNION ALL
+            SELECT true, gid, age(transaction), extract(epoch FROM clock_timestamp() - prepared), NULL
+            FROM pg_prepared_xacts
+            ORDER BY xid_age DESC LIMIT 5
+            """;
+
+    /** A table by schema and name; to_regclass would fail without USAGE of its schema. */
+    private static final String TABLE = """
+            (SELECT w.oid FROM (SELECT parse_ident(?) AS name) t JOIN pg_class w ON w.relname = t.name[2]
+                AND w.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = t.name[1]))
+            """;
+
+    /** By the statistics' estimate of live rows; the size of a table that somebody has locked is waited for briefly. */
+    static final String OUTBOX = """
+            WITH tables AS (
+                SELECT c.oid, c.relname, c.relkind, pg_get_expr(c.relpartbound, c.oid) AS bounds
+                FROM pg_partition_tree($table) t JOIN pg_class c ON c.oid = t.relid
+                UNION
+                SELECT c.oid, c.relname, c.relkind, NULL FROM pg_class c WHERE c.oid = $table)
+            SELECT t.relname AS name, t.bounds, coalesce(s.n_live_tup, 0) AS rows,
+                CASE WHEN t.relkind = 'p' THEN 0 ELSE coalesce(pg_total_relation_size(t.oid), 0) END AS bytes
+            FROM tables t LEFT JOIN pg_stat_all_tables s ON s.relid = t.oid
+            ORDER BY t.bounds NULLS FIRST, t.relname
+            """.replace("$table", TABLE);
+
+    /**
+     * How long rows find a partition: until the first moment from now on that none covers. Known for a table that is
+     * partitioned by range of one timestamptz column; no row for others, and with a DEFAULT partition.
+     */
+    static final String PARTITIONS_AHEAD = """
+            WITH root AS MATERIALIZED (
+                SELECT p.partrelid FROM pg_partitioned_table p
+                JOIN pg_attribute a ON a.attrelid = p.partrelid AND a.attnum = p.partattrs[0]
+                WHERE p.partrelid = $table AND p.partstrat = 'r' AND p.partnatts = 1 AND p.partdefid = 0
+                    AND a.atttypid = 'timestamptz'::regtype),
+            bounds AS MATERIALIZED (
+                SELECT pg_get_expr(c.relpartbound, c.oid) AS bound
+                FROM root JOIN pg_inherits i ON i.inhparent = root.partrelid AND NOT i.inhdetachpending
+                JOIN pg_class c ON c.oid = i.inhrelid),
+            parts AS MATERIALIZED (
+                SELECT coalesce(substring(bound FROM $re$FROM \\('([^']+)'$re$)::timestamptz, '-infinity') AS lower,
+                    coalesce(substring(bound FROM $re$TO \\('([^']+)'$re$)::timestamptz, 'infinity') AS upper
+                FROM bounds),
+            covered AS (
+                SELECT min(p.upper) AS until FROM parts p
+                WHERE p.upper > now() AND NOT EXISTS (SELECT FROM parts q WHERE q.lower <= p.upper AND q.upper > p.upper))
+            SELECT CASE
+                WHEN NOT EXISTS (SELECT FROM parts WHERE lower <= now() AND upper > now()) THEN 0
+                WHEN until = 'infinity' THEN 'Infinity'::float8
+                ELSE extract(epoch FROM until - now()) END AS ahead
+            FROM root CROSS JOIN covered
+            """.replace("$table", TABLE);
+
+    /** Only where the upkeep of {@code sql/} was applied. */
+    static final String MAKE_AHEAD = "SELECT extract(epoch FROM make_ahead) FROM public.outbox_upkeep";
+
+    /** The outboxes that have the polling relay's tables, and whether those may be read. */
+    static final String RELAY_TABLES = """
+            SELECT n.nspname, left(s.relname, -length('_shard')), has_schema_privilege(n.oid, 'USAGE')
+                AND has_table_privilege(s.oid, 'SELECT') AND has_table_privilege(r.oid, 'SELECT') AS readable
+            FROM pg_class s JOIN pg_namespace n ON n.oid = s.relnamespace
+            JOIN pg_class r ON r.relnamespace = n.oid AND r.relname = (left(s.relname, -length('_shard')) || '_relay')::name
+            JOIN pg_attribute a ON a.attrelid = r.oid AND a.attname = 'alive_until'
+            WHERE s.relname LIKE '%_shard' ORDER BY readable DESC, 1, 2
+            """;
+
+    /** In a transaction: its commit writes the message to disk, from where the slot reads it at once. */
+    static final String HEARTBEAT = "SELECT pg_logical_emit_message(true, 'heartbeat', '')";
+
+    /** On a standby: the slots that it could go on with. PostgreSQL 17 and newer. */
+    static final String READY_COPIES = """
+            SELECT slot_name FROM pg_replication_slots s, to_jsonb(s) j
+            WHERE pg_is_in_recovery() AND NOT temporary AND wal_status <> 'lost' AND j ->> 'invalidation_reason' IS NULL
+                AND coalesce(j ->> 'synced', current_setting('hot_standby_feedback'))::boolean
+            """;
+
+    private ServerSql() {}
+
+    static String server(Capabilities server) {
+        String checkpointed = server.sql(Source.CONTROL_FILE, "(SELECT timeline_id FROM pg_control_checkpoint())", "1");
+        return """
+                SELECT h.in_recovery, h.head::text AS head, h.flushed::text AS flushed, pg_postmaster_start_time() AS started,
+                    %s AS system_identifier, %s::text AS checkpoint, CASE WHEN h.in_recovery THEN %s ELSE %s END AS timeline,
+                    coalesce(current_setting('synchronized_standby_slots', true), '') AS standby_slots
+                FROM (%s) h
+                """.formatted(
+                server.sql(Source.IDENTIFIER, "(SELECT system_identifier::text FROM pg_control_system())", "''"),
+                server.sql(Source.CONTROL_FILE, "(SELECT checkpoint_lsn FROM pg_control_checkpoint())", "h.flushed"),
+                checkpointed,
+                server.sql(Source.TIMELINE, "('x' || left(pg_walfile_name(h.head), 8))::bit(32)::int", checkpointed),
+                HEADS);
+    }
+
+    static String wal(Capabilities server) {
+        return "SELECT (SELECT %s) AS bytes, (SELECT %s) AS ready, (SELECT %s) AS archiver_failing"
+                .formatted(
+                        server.sql(
+                                Source.WAL_FILES,
+                                "sum(size) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'",
+                                "greatest(max(h.head - restart_lsn), 0) FROM pg_replication_slots, (" + HEADS + ") h"),
+                        server.sql(
+                                Source.ARCHIVE_FILES,
+                                "count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'",
+                                "0"),
+                        server.sql(
+                                Source.ARCHIVER,
+                                "last_failed_time > coalesce(last_archived_time, '-infinity') FROM pg_stat_archiver",
+                                "false"));
+    }
+
+    /**
+     * All slots; the monitor looks for the expected ones, and for whatever else holds WAL. The files are those of the expected
+     * ones alone, whose names are the parameter: the folder of a slot that is dropped just then is an error.
+     */
+    static String slots(Capabilities server) {
+        // A crash resets the counters. It also ends the connection, whose start stands in for the reset time.
+        String session = "(SELECT backend_start AS stats_reset FROM pg_stat_activity WHERE pid = pg_backend_pid())";
+        String noCounters = "(SELECT NULL::name AS slot_name, 0 AS spill_bytes, 0 AS total_txns, now() AS stats_reset)";
+        return """
+                SELECT s.slot_name, s.slot_type, coalesce(s.database, '') AS database,
+                    s.active, coalesce(s.wal_status, '') AS wal_status, s.restart_lsn::text AS restart,
+                    s.confirmed_flush_lsn::text AS confirmed, s.safe_wal_size,
+                    coalesce(age(s.catalog_xmin), 0) AS catalog_xmin_age, s.active_pid,
+                    coalesce(host(r.client_addr), 'this machine') AS client,
+                    r.reply_time::text AS replied, r.sent_lsn::text AS sent,
+                    CASE WHEN pg_is_in_recovery() THEN 0
+                        ELSE coalesce(greatest(pg_wal_lsn_diff(pg_current_wal_flush_lsn(), r.sent_lsn), 0), 0) END
+                        AS unsent,
+                    a.wait_event, d.spill_bytes, d.total_txns,
+                    concat(extract(epoch FROM w.stats_reset), ' ', extract(epoch FROM d.stats_reset)) AS counted_since,
+                    %s AS spilled_on_disk, j ->> 'conflicting' AS conflicting, j ->> 'invalidation_reason' AS invalidation_reason,
+                    j ->> 'failover' AS failover
+                FROM pg_replication_slots s CROSS JOIN to_jsonb(s) j
+                LEFT JOIN pg_stat_replication r ON r.pid = s.active_pid
+                LEFT JOIN pg_stat_activity a ON a.pid = s.active_pid
+                LEFT JOIN %s d ON d.slot_name = s.slot_name
+                CROSS JOIN %s w
+                CROSS JOIN (SELECT ?::text[] AS names) e
+                """.formatted(
+                        server.has(Source.SPILL_FILES)
+                                ? "CASE WHEN s.slot_type = 'logical' AND s.slot_name = ANY (e.names) THEN (SELECT coalesce(sum(size), 0)"
+                                        + " FROM pg_ls_replslotdir(s.slot_name) WHERE name LIKE 'xid-%') END"
+                                : "NULL::bigint",
+                        server.sql(Source.SLOT_STATISTICS, "pg_stat_replication_slots", noCounters),
+                        server.sql(Source.WAL_STATISTICS, "pg_stat_wal", session));
+    }
+
+    /**
+     * What the relay has not published: the first of each shard by the relay's own index, in which the number of shards is a
+     * literal. Where there are more, the index's size says how many.
+     */
+    static String relay(int shards) {
+        return """
+                SELECT greatest(sum(w.rows), CASE WHEN max(w.rows) = 1000 THEN
+                        (SELECT reltuples FROM pg_class WHERE oid = to_regclass('public.outbox_unpublished')) END)::bigint
+                        AS waiting,
+                    coalesce(extract(epoch FROM clock_timestamp() - min(w.oldest)), 0) AS oldest,
+                    coalesce(max(w.attempts), 0) AS attempts,
+                    (SELECT count(*) FROM public.outbox_relay WHERE alive_until > clock_timestamp()) AS instances
+                FROM generate_series(0, %1$d - 1) AS s (shard) CROSS JOIN LATERAL (
+                    SELECT count(*) AS rows, min(created_at) AS oldest, max(attempts) AS attempts FROM (
+                        SELECT created_at, attempts FROM public.outbox
+                        WHERE public.outbox_shard_of(aggregate_id, %1$d) = s.shard AND published_at IS NULL
+                        ORDER BY seq LIMIT 1000) AS first) AS w
+                """.formatted(shards);
+    }
+}

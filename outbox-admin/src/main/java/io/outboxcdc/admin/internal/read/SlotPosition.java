@@ -1,0 +1,27 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.SlotFacts;
+
+import java.util.Optional;
+
+/**
+ * A connector's slot, as read just before the connector's offset.
+ *
+ * @param reader the process id of the walsender; empty while the slot is inactive
+ */
+public record SlotPosition(Optional<Integer> reader, Optional<Lsn> confirmed) {
+
+    /** The slot is missing, or its database did not answer. */
+    public static final SlotPosition UNKNOWN = new SlotPosition(Optional.empty(), Optional.empty());
+
+    public static SlotPosition of(SlotFacts slot) {
+        return new SlotPosition(slot.walsender().map(SlotFacts.Walsender::pid), slot.confirmed());
+    }
+
+    /** Of a slot and its copy on a standby, the one that a stored offset has to cover. */
+    public SlotPosition farther(SlotPosition other) {
+        int order = confirmed.orElse(new Lsn(0)).compareTo(other.confirmed.orElse(new Lsn(0)));
+        return order > 0 || (order == 0 && reader.isPresent()) ? this : other;
+    }
+}

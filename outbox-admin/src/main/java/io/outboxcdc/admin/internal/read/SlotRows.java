@@ -1,0 +1,78 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.SlotFacts;
+import io.outboxcdc.admin.internal.state.SlotFacts.Decoding;
+import io.outboxcdc.admin.internal.state.SlotFacts.Walsender;
+import io.outboxcdc.admin.internal.state.SlotIdentity;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+
+/** The rows of the slot statement as values. */
+final class SlotRows {
+
+    record Row(boolean logical, SlotFacts facts) {}
+
+    private SlotRows() {}
+
+    static Row read(ResultSet row, Replies replies) throws SQLException {
+        return new Row(row.getString("slot_type").equals("logical"), facts(row, replies));
+    }
+
+    private static SlotFacts facts(ResultSet row, Replies replies) throws SQLException {
+        return new SlotFacts(
+                row.getString("slot_name"),
+                row.getString("database"),
+                row.getBoolean("active"),
+                row.getString("wal_status"),
+                lsn(row, "restart"),
+                lsn(row, "confirmed"),
+                bytes(row, "safe_wal_size"),
+                row.getLong("catalog_xmin_age"),
+                Optional.ofNullable(row.getString("invalidation_reason")),
+                row.getBoolean("conflicting"),
+                row.getBoolean("failover"),
+                walsender(row, replies),
+                decoding(row));
+    }
+
+    private static Optional<Walsender> walsender(ResultSet row, Replies replies) throws SQLException {
+        if (row.getString("active_pid") == null) {
+            return Optional.empty();
+        }
+        String replied = row.getString("replied");
+        OptionalDouble reply = replied == null
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(replies.age(row.getString("slot_name"), replied, System.nanoTime()));
+        return Optional.of(new Walsender(
+                row.getInt("active_pid"),
+                row.getString("client"),
+                reply,
+                lsn(row, "sent"),
+                row.getLong("unsent"),
+                Optional.ofNullable(row.getString("wait_event"))));
+    }
+
+    private static Optional<Decoding> decoding(ResultSet row) throws SQLException {
+        long spilled = row.getLong("spill_bytes");
+        return row.wasNull()
+                ? Optional.empty()
+                : Optional.of(new Decoding(
+                        new SlotIdentity(row.getString("counted_since"), row.getLong("total_txns")),
+                        spilled,
+                        bytes(row, "spilled_on_disk")));
+    }
+
+    private static Optional<Lsn> lsn(ResultSet row, String column) throws SQLException {
+        return Optional.ofNullable(row.getString(column)).map(Lsn::parse);
+    }
+
+    private static OptionalLong bytes(ResultSet row, String column) throws SQLException {
+        long value = row.getLong(column);
+        return row.wasNull() ? OptionalLong.empty() : OptionalLong.of(value);
+    }
+}

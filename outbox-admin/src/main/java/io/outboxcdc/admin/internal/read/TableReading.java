@@ -1,0 +1,97 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.state.OutboxFacts;
+import io.outboxcdc.admin.internal.state.OutboxFacts.Partition;
+import io.outboxcdc.sql.TableName;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+
+/** How large an outbox is. */
+final class TableReading {
+
+    /** As {@code sql/25_upkeep.sql} sets it. */
+    private static final double MAKE_AHEAD_SECONDS = 7 * 86_400;
+
+    private final Connection connection;
+
+    TableReading(Connection connection) {
+        this.connection = connection;
+    }
+
+    /** The sum of a slot's outboxes, with the partition horizon of the one that runs out first. */
+    OutboxFacts read(List<TableName> tables) throws SQLException {
+        List<OutboxFacts> all = new ArrayList<>();
+        for (TableName table : tables) {
+            all.add(read(table));
+        }
+        OutboxFacts first = Collections.min(
+                all, Comparator.comparingDouble(facts -> facts.aheadRatio().orElse(Double.POSITIVE_INFINITY)));
+        return new OutboxFacts(
+                all.stream().mapToLong(OutboxFacts::estimatedRows).sum(),
+                all.stream().mapToLong(OutboxFacts::bytes).sum(),
+                first.partitions(),
+                first.aheadSeconds(),
+                first.makeAheadSeconds(),
+                InsertCounts.read(
+                        connection, tables.stream().map(TableName::sql).toList()));
+    }
+
+    private OutboxFacts read(TableName name) throws SQLException {
+        String table = name.sql();
+        long rows = 0;
+        long bytes = 0;
+        List<Partition> partitions = new ArrayList<>();
+        try (PreparedStatement query = connection.prepareStatement(ServerSql.OUTBOX)) {
+            query.setString(1, table);
+            query.setString(2, table);
+            try (ResultSet row = query.executeQuery()) {
+                while (row.next()) {
+                    rows += row.getLong("rows");
+                    bytes += row.getLong("bytes");
+                    String bounds = row.getString("bounds");
+                    if (bounds != null) {
+                        partitions.add(new Partition(row.getString("name"), bounds));
+                    }
+                }
+            }
+        }
+        OptionalDouble ahead = partitions.isEmpty() ? OptionalDouble.empty() : ahead(table);
+        return new OutboxFacts(
+                rows,
+                bytes,
+                partitions,
+                ahead,
+                ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(name),
+                Optional.empty());
+    }
+
+    private OptionalDouble ahead(String table) throws SQLException {
+        return new Queries(connection)
+                .first(ServerSql.PARTITIONS_AHEAD, row -> OptionalDouble.of(row.getDouble(1)), table)
+                .orElse(OptionalDouble.empty());
+    }
+
+    boolean isReadable(TableName table) throws SQLException {
+        return new Queries(connection)
+                .first(ServerSql.READABLE, row -> true, table.schema(), table.table())
+                .isPresent();
+    }
+
+    private double makeAhead(TableName table) throws SQLException {
+        return isReadable(table.related("upkeep"))
+                ? new Queries(connection)
+                        .first(table.rewriteOutbox(ServerSql.MAKE_AHEAD), row -> row.getDouble(1))
+                        .orElse(MAKE_AHEAD_SECONDS)
+                : MAKE_AHEAD_SECONDS;
+    }
+}

@@ -1,0 +1,279 @@
+package io.outboxcdc.admin.internal.sample;
+
+import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.read.SlotPosition;
+import io.outboxcdc.admin.internal.sample.Snapshot.ClusterStatus;
+import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.admin.internal.sample.Sources.ClusterReading;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.admin.internal.state.Forecast;
+import io.outboxcdc.admin.internal.state.KafkaFacts;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.Preflight;
+import io.outboxcdc.admin.internal.state.PublicationFacts;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.admin.internal.state.SlotFacts;
+import io.outboxcdc.admin.internal.state.SlotMemory;
+import io.outboxcdc.admin.internal.state.StateDecision;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.Thresholds;
+import io.outboxcdc.admin.internal.state.TimeLag;
+import io.outboxcdc.admin.internal.state.TimeSeries;
+import io.outboxcdc.admin.model.Pipeline;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Takes one sample after another. Not thread-safe. */
+public final class Sampler {
+
+    private final Clock clock;
+    private final Sources sources;
+    private final Map<String, ServerTrack> servers = new LinkedHashMap<>();
+    private final Map<String, SlotTrack> slots = new LinkedHashMap<>();
+    private final Map<String, Map<String, ConnectorFacts>> connectors = new HashMap<>();
+
+    /** Samples these databases and clusters. */
+    public Sampler(
+            Clock clock, Sources sources, List<DatabaseTarget> databases, Thresholds thresholds, Duration interval) {
+        this.clock = clock;
+        this.sources = sources;
+        StateDecision decision = new StateDecision(thresholds);
+        for (DatabaseTarget database : databases) {
+            servers.put(database.name(), new ServerTrack(database, interval));
+            for (ExpectedSlot slot : database.slots()) {
+                slots.put(slot.key(), new SlotTrack(slot, decision, interval));
+            }
+        }
+    }
+
+    /**
+     * What is remembered, for the state file.
+     *
+     * @param topics the settings that name the topics of each connector; empty in files of former versions
+     */
+    public record Saved(
+            Map<String, ServerTrack.Saved> servers,
+            Map<String, SlotTrack.Saved> slots,
+            Optional<Map<String, Map<String, String>>> topics) {}
+
+    /** What has to survive a restart. */
+    public Saved save() {
+        Map<String, ServerTrack.Saved> ofServers = new LinkedHashMap<>();
+        servers.forEach((name, track) -> ofServers.put(name, track.save()));
+        Map<String, SlotTrack.Saved> ofSlots = new LinkedHashMap<>();
+        slots.forEach((name, track) -> ofSlots.put(name, track.save()));
+        return new Saved(ofServers, ofSlots, Optional.of(sources.topicSettings()));
+    }
+
+    /** Goes on where a former run ended; what the configuration no longer names is forgotten. */
+    public void restore(Saved saved) {
+        saved.servers().forEach((name, track) -> {
+            if (servers.containsKey(name)) {
+                servers.get(name).restore(track);
+            }
+        });
+        saved.slots().forEach((name, track) -> {
+            if (slots.containsKey(name)) {
+                slots.get(name).restore(track);
+            }
+        });
+        saved.topics().ifPresent(sources::restoreTopics);
+    }
+
+    /** Held and unconfirmed bytes over time. */
+    public record History(TimeSeries retained, TimeSeries unconfirmed) {}
+
+    /** The history of each slot, by {@link ExpectedSlot#key()}. */
+    public Map<String, History> histories() {
+        Map<String, History> all = new LinkedHashMap<>();
+        slots.forEach((key, track) -> all.put(key, new History(track.retained(), track.unconfirmed())));
+        return all;
+    }
+
+    /** Reads everything, in the order that {@link Observation} asks for, and judges it. */
+    public Snapshot sample() {
+        Instant begin = clock.instant();
+        Map<String, Reading<ServerFacts>> facts = sources.readDatabases();
+        Map<String, ClusterReading> clusters = sources.readClusters(positions(facts));
+        Map<String, Optional<Lsn>> heads = sources.readHeads();
+        clusters.forEach((name, cluster) -> cluster.connectors().value().ifPresent(told -> connectors.put(name, told)));
+        facts.replaceAll((name, reading) -> reading.map(server -> server.with(publications(name, server))));
+        Instant now = clock.instant();
+
+        facts.forEach((name, reading) -> track(name).take(now, reading));
+        List<SlotStatus> statuses = new ArrayList<>();
+        for (SlotTrack slot : slots.values()) {
+            ServerTrack server = track(slot.expected().database());
+            Observation observation = observe(now, slot, facts, clusters, heads);
+            statuses.add(slot.take(observation, server));
+        }
+        return new Snapshot(
+                now,
+                Duration.between(begin, now),
+                databases(facts, statuses),
+                statuses,
+                clusters.values().stream()
+                        .map(cluster -> clusterStatus(cluster))
+                        .toList());
+    }
+
+    /** Of each slot the one that its connector reads, whichever the configuration names, and what the connector takes of it. */
+    private Map<String, PublicationFacts> publications(String database, ServerFacts server) {
+        Map<String, PublicationFacts> publications = new HashMap<>(server.publications());
+        for (SlotTrack track : slots.values()) {
+            ExpectedSlot slot = track.expected();
+            Optional<ConnectorFacts> connector = slot.connector().flatMap(this::lastKnown);
+            if (!slot.database().equals(database) || connector.isEmpty()) {
+                continue;
+            }
+            // One that cannot be read now is not known, which is no fault of it.
+            Pipeline pipeline = connector.get().pipelineOf(slot);
+            Optional.ofNullable(publications.remove(slot.slot()))
+                    .filter(found -> found.pipeline().equals(pipeline))
+                    .or(() -> sources.readPublication(slot, pipeline))
+                    .ifPresent(found -> publications.put(slot.slot(), found));
+        }
+        return publications;
+    }
+
+    private Optional<ConnectorFacts> lastKnown(ConnectorRef reference) {
+        return Optional.ofNullable(
+                connectors.getOrDefault(reference.cluster(), Map.of()).get(reference.name()));
+    }
+
+    /** By cluster and connector. */
+    private Map<String, Map<String, SlotPosition>> positions(Map<String, Reading<ServerFacts>> facts) {
+        Map<String, Map<String, SlotPosition>> positions = new HashMap<>();
+        for (SlotTrack track : slots.values()) {
+            ExpectedSlot slot = track.expected();
+            SlotPosition position = Optional.ofNullable(facts.get(slot.database()))
+                    .flatMap(Reading::value)
+                    .map(server -> server.slots().get(slot.slot()))
+                    .map(SlotPosition::of)
+                    .orElse(SlotPosition.UNKNOWN);
+            slot.connector()
+                    .ifPresent(connector -> positions
+                            .computeIfAbsent(connector.cluster(), unused -> new HashMap<>())
+                            .merge(connector.name(), position, SlotPosition::farther));
+        }
+        return positions;
+    }
+
+    private ServerTrack track(String database) {
+        return Objects.requireNonNull(servers.get(database), database);
+    }
+
+    private Observation observe(
+            Instant now,
+            SlotTrack slot,
+            Map<String, Reading<ServerFacts>> facts,
+            Map<String, ClusterReading> clusters,
+            Map<String, Optional<Lsn>> heads) {
+        ExpectedSlot expected = slot.expected();
+        ServerTrack server = track(expected.database());
+        Reading<ServerFacts> reading = facts.getOrDefault(expected.database(), Reading.unknown("not read"));
+        Optional<Reading<Optional<ConnectorFacts>>> connector =
+                expected.connector().map(reference -> connector(reference, clusters));
+        Optional<StoredOffset> offset = connector
+                .flatMap(Reading::value)
+                .flatMap(found -> found)
+                .flatMap(found -> found.offset().value())
+                .flatMap(found -> found);
+        Optional<SlotFacts> found = reading.value().map(known -> known.slots().get(expected.slot()));
+        server.promotion().ifPresent(promotion -> slot.promoted(now, promotion));
+        SlotMemory memory = slot.remember(now, reading.value(), found, offset);
+        TimeLag lag = found.flatMap(SlotFacts::confirmed)
+                .map(confirmed -> TimeLag.of(server.heads(), confirmed, now.toEpochMilli()))
+                .orElse(new TimeLag(0, false));
+        return new Observation(
+                now,
+                expected,
+                reading,
+                connector,
+                heads.getOrDefault(expected.database(), Optional.empty()),
+                expected.connector().flatMap(reference -> kafka(reference, clusters)),
+                server.change(),
+                reading.value().isPresent() && slot.isBeingDecoded(now, found),
+                lag,
+                memory);
+    }
+
+    private static Reading<Optional<ConnectorFacts>> connector(
+            ConnectorRef reference, Map<String, ClusterReading> clusters) {
+        ClusterReading cluster = clusters.get(reference.cluster());
+        return cluster == null
+                ? Reading.unknown("no such Connect cluster is configured")
+                : cluster.connectors().map(all -> Optional.ofNullable(all.get(reference.name())));
+    }
+
+    /** Of a connector that is not there too: its series must be. */
+    static Optional<Reading<KafkaFacts>> kafka(ConnectorRef reference, Map<String, ClusterReading> clusters) {
+        return Optional.ofNullable(clusters.get(reference.cluster()))
+                .flatMap(ClusterReading::kafka)
+                .map(kafka -> kafka.map(all -> all.getOrDefault(reference.name(), KafkaFacts.NONE)));
+    }
+
+    private List<DatabaseStatus> databases(Map<String, Reading<ServerFacts>> facts, List<SlotStatus> statuses) {
+        List<DatabaseStatus> all = new ArrayList<>();
+        servers.forEach((name, track) -> {
+            List<Observation> samples = statuses.stream()
+                    .filter(slot -> slot.expected().database().equals(name))
+                    .map(SlotStatus::observation)
+                    .toList();
+            all.add(new DatabaseStatus(
+                    name,
+                    facts.getOrDefault(name, Reading.unknown("not read")),
+                    track.lastKnown(),
+                    track.lastKnown()
+                            .map(server -> Forecast.diskFull(server, track.growth()))
+                            .orElse(Forecast.NONE.diskFullSeconds()),
+                    track.lastKnown().map(server -> preflight(server, samples)).orElse(List.of())));
+        });
+        return all;
+    }
+
+    private Facts surroundings(ConnectorRef connector) {
+        List<Facts.Connector> all = connectors.getOrDefault(connector.cluster(), Map.of()).values().stream()
+                .map(ConnectorFacts::forChecks)
+                .toList();
+        return new Facts(connector.name(), all, Optional.empty(), sources.kafkaSettings(connector.cluster()));
+    }
+
+    private List<String> preflight(ServerFacts server, List<Observation> samples) {
+        Map<String, Facts> facts = new HashMap<>();
+        for (Observation sample : samples) {
+            ExpectedSlot slot = sample.expected();
+            slot.connector().ifPresent(connector -> facts.put(slot.slot(), surroundings(connector)));
+        }
+        List<String> findings = new ArrayList<>(Preflight.of(server, facts));
+        samples.forEach(sample -> Preflight.ofWatch(sample).ifPresent(findings::add));
+        samples.forEach(sample -> sample.divergence().ifPresent(found -> findings.add(found.object() + ": " + found)));
+        return findings;
+    }
+
+    private ClusterStatus clusterStatus(ClusterReading cluster) {
+        ConnectTarget target = cluster.target();
+        return new ClusterStatus(
+                target.name(),
+                cluster.connectors(),
+                connectors.getOrDefault(target.name(), Map.of()),
+                target.connectors().stream().sorted().toList(),
+                cluster.kafka(),
+                cluster.lags());
+    }
+}

@@ -1,0 +1,189 @@
+package io.outboxcdc.admin.internal.sample;
+
+import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.Forecast;
+import io.outboxcdc.admin.internal.state.Gap;
+import io.outboxcdc.admin.internal.state.Growth;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.Mismatch;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.Promotion;
+import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.admin.internal.state.SlotFacts;
+import io.outboxcdc.admin.internal.state.SlotMemory;
+import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.internal.state.StateDecision;
+import io.outboxcdc.admin.internal.state.StateFinding;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.TimeSeries;
+import io.outboxcdc.admin.internal.state.TimeSeries.Point;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** What is remembered of an expected slot from sample to sample. Not thread-safe. */
+final class SlotTrack {
+
+    private static final Duration RECENTLY = Duration.ofMinutes(10);
+    /** In less time hardly any connector starts, confirms and dies. */
+    private static final Duration LATELY = Duration.ofSeconds(30);
+
+    private static final double MILLIS = 1000;
+
+    private final ExpectedSlot expected;
+    private final StateDecision decision;
+    private final long intervalMillis;
+    private final TimeSeries retained = new TimeSeries(ServerTrack.KEPT_MILLIS);
+    private final TimeSeries unconfirmed = new TimeSeries(ServerTrack.KEPT_MILLIS);
+    private final TimeSeries spilled = new TimeSeries(RECENTLY.toMillis());
+    private final TimeSeries offsets = new TimeSeries(RECENTLY.toMillis());
+    private Optional<SlotMemory> memory = Optional.empty();
+    private SlotState state = SlotState.UNKNOWN;
+    private Instant since = Instant.EPOCH;
+    private Measures measures = Measures.NONE;
+    private Optional<Lsn> sent = Optional.empty();
+    /** As last seen: Connect may not answer in the sample that shows a promotion. */
+    private boolean taskChecksContinuity;
+
+    SlotTrack(ExpectedSlot expected, StateDecision decision, Duration interval) {
+        this.expected = expected;
+        this.decision = decision;
+        this.intervalMillis = interval.toMillis();
+    }
+
+    /** What goes into the state file. */
+    record Saved(
+            Optional<SlotMemory> memory,
+            SlotState state,
+            Instant since,
+            List<Point> retained,
+            List<Point> unconfirmed) {}
+
+    Saved save() {
+        return new Saved(memory, state, since, retained.points(), unconfirmed.points());
+    }
+
+    void restore(Saved saved) {
+        memory = saved.memory();
+        state = saved.state();
+        since = saved.since();
+        saved.retained().forEach(point -> retained.add(point.millis(), point.value()));
+        saved.unconfirmed().forEach(point -> unconfirmed.add(point.millis(), point.value()));
+    }
+
+    ExpectedSlot expected() {
+        return expected;
+    }
+
+    TimeSeries retained() {
+        return retained;
+    }
+
+    TimeSeries unconfirmed() {
+        return unconfirmed;
+    }
+
+    /**
+     * To be called before the first sample of a server that was promoted or restored is remembered. A connector can have found
+     * it before the monitor, so only what was stored before the promotion counts.
+     */
+    void promoted(Instant now, Promotion promotion) {
+        if (taskChecksContinuity) {
+            return;
+        }
+        Instant begin = now.minusMillis(Math.round(promotion.secondsAgo() * MILLIS));
+        Optional<Lsn> stored = offsets.points().stream()
+                .filter(point -> point.millis() < begin.toEpochMilli())
+                .map(point -> new Lsn(point.value()))
+                .max(Lsn::compareTo);
+        memory = memory.map(last -> last.promoted(now, promotion, stored));
+    }
+
+    /** The memory with a sample added, for the sample's own observation. */
+    SlotMemory remember(
+            Instant now, Optional<ServerFacts> server, Optional<SlotFacts> slot, Optional<StoredOffset> offset) {
+        offset.flatMap(StoredOffset::farthest)
+                .ifPresent(position -> offsets.add(now.toEpochMilli(), position.position()));
+        SlotMemory last = memory.orElseGet(() -> SlotMemory.begin(now));
+        boolean lately = unconfirmed
+                .latest()
+                .filter(point -> now.toEpochMilli() - point.millis() <= LATELY.toMillis())
+                .isPresent();
+        SlotMemory before = lately ? last : last.unseen();
+        SlotMemory after = server.map(facts -> before.after(
+                        now,
+                        facts,
+                        slot,
+                        offset,
+                        // The connector was led to another one: that is not one that was made anew.
+                        Optional.ofNullable(facts.publications().get(expected.slot()))
+                                .filter(found -> found.name().equals(expected.publication()))))
+                .orElse(before);
+        memory = Optional.of(after);
+        return after;
+    }
+
+    /** Whether the server works for the reader, by what it had sent and spilled in the sample before. */
+    boolean isBeingDecoded(Instant now, Optional<SlotFacts> slot) {
+        long millis = now.toEpochMilli();
+        slot.flatMap(SlotFacts::decoding).ifPresent(decoding -> spilled.add(millis, decoding.spillBytes()));
+        boolean working = slot.map(found -> found.isBeingDecoded(sent, spilledRecently(millis)))
+                .orElse(false);
+        sent = slot.flatMap(SlotFacts::walsender).flatMap(SlotFacts.Walsender::sent);
+        return working;
+    }
+
+    SlotStatus take(Observation sample, ServerTrack server) {
+        if (sample.storedOffset().isPresent()) {
+            taskChecksContinuity = sample.taskChecksContinuity();
+        }
+        StateFinding finding = decision.of(sample);
+        if (finding.state() != state || since.equals(Instant.EPOCH)) {
+            state = finding.state();
+            since = sample.now();
+        }
+        memory = Optional.of(sample.memory().with(sample.mismatch()));
+        sample.server().value().ifPresent(facts -> measures = measure(sample, facts, server));
+        return new SlotStatus(finding, since, sample, measures);
+    }
+
+    private Measures measure(Observation sample, ServerFacts facts, ServerTrack server) {
+        long millis = sample.now().toEpochMilli();
+        Optional<SlotFacts> slot = sample.slot();
+        long held = slot.map(found -> found.retainedBytes(facts.head())).orElse(0L);
+        long behind = slot.map(found -> found.unconfirmedBytes(facts.flushed())).orElse(0L);
+        retained.add(millis, held);
+        unconfirmed.add(millis, behind);
+        var growth = Growth.bytesPerSecond(retained, intervalMillis);
+        return new Measures(
+                slot,
+                held,
+                behind,
+                slot.map(SlotFacts::heldBeforeConfirmBytes).orElse(0L),
+                sample.lag(),
+                Gap.unattended(sample).map(Gap::bytes).orElse(0L),
+                sample.mismatch().ahead().map(Mismatch.Ahead::bytes).orElse(0L),
+                growth,
+                slot.map(found -> Forecast.of(found, facts, growth, server.growth()))
+                        .orElse(Forecast.NONE),
+                spilledRecently(millis));
+    }
+
+    /** The counter's rise; one that has fallen was reset, and has risen by what it shows. */
+    private long spilledRecently(long now) {
+        long sum = 0;
+        Optional<Point> before = Optional.empty();
+        for (Point point : spilled.points()) {
+            if (point.millis() < now - RECENTLY.toMillis()) {
+                continue;
+            }
+            long last = before.map(Point::value).orElse(point.value());
+            sum += point.value() >= last ? point.value() - last : point.value();
+            before = Optional.of(point);
+        }
+        return sum;
+    }
+}

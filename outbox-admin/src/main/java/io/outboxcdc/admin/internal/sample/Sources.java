@@ -1,0 +1,210 @@
+package io.outboxcdc.admin.internal.sample;
+
+import io.outboxcdc.admin.internal.read.ConnectReader;
+import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.read.GroupReader;
+import io.outboxcdc.admin.internal.read.KafkaReader;
+import io.outboxcdc.admin.internal.read.KafkaSettings;
+import io.outboxcdc.admin.internal.read.PostgresReader;
+import io.outboxcdc.admin.internal.read.SlotPosition;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.admin.internal.state.GroupLag;
+import io.outboxcdc.admin.internal.state.KafkaFacts;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.PendingReplay;
+import io.outboxcdc.admin.internal.state.PublicationFacts;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.admin.kafka.KafkaCluster;
+import io.outboxcdc.admin.model.Pipeline;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+
+/** All readers, each kind of them asked side by side, so that one that hangs costs the others nothing but its bound. */
+public final class Sources implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Sources.class);
+
+    private final Map<String, PostgresReader> databases = new LinkedHashMap<>();
+    private final Map<String, ConnectTarget> targets = new LinkedHashMap<>();
+    private final Map<String, ConnectReader> clusters = new LinkedHashMap<>();
+    private final Map<String, KafkaReader> kafkas = new LinkedHashMap<>();
+    private final Map<String, KafkaSettings> kafkaSettings = new LinkedHashMap<>();
+    private final Map<String, GroupReader> groups = new LinkedHashMap<>();
+    private final Map<String, Map<String, ConnectorFacts>> watched = new ConcurrentHashMap<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
+        Thread thread = new Thread(work, "slot-monitor-reader");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** Readers for these databases and clusters; nothing is connected yet. */
+    public Sources(List<DatabaseTarget> databases, List<ConnectTarget> clusters) {
+        databases.forEach(target -> this.databases.put(target.name(), new PostgresReader(target)));
+        for (ConnectTarget target : clusters) {
+            targets.put(target.name(), target);
+            this.clusters.put(target.name(), new ConnectReader(target));
+            if (!target.kafka().isEmpty()) {
+                kafkas.put(target.name(), new KafkaReader(target.kafka()));
+                kafkaSettings.put(target.name(), new KafkaSettings(target.kafka(), threads));
+            }
+            if (!target.groups().isEmpty()) {
+                groups.put(target.name(), new GroupReader(target.kafka(), target.groups()));
+            }
+        }
+    }
+
+    /** What one cluster and its Kafka say. */
+    record ClusterReading(
+            ConnectTarget target,
+            Reading<Map<String, ConnectorFacts>> connectors,
+            Optional<Reading<Map<String, KafkaFacts>>> kafka,
+            List<GroupLag> lags) {}
+
+    Map<String, Reading<ServerFacts>> readDatabases() {
+        return sideBySide(databases, PostgresReader::read);
+    }
+
+    Map<String, Optional<Lsn>> readHeads() {
+        return sideBySide(databases, PostgresReader::head);
+    }
+
+    Optional<PublicationFacts> readPublication(ExpectedSlot slot, Pipeline pipeline) {
+        return Objects.requireNonNull(databases.get(slot.database()), slot.database())
+                .publication(slot, pipeline)
+                .value();
+    }
+
+    Optional<KafkaCluster> kafkaSettings(String cluster) {
+        return Optional.ofNullable(kafkaSettings.get(cluster)).flatMap(KafkaSettings::latest);
+    }
+
+    Map<String, ClusterReading> readClusters(Map<String, Map<String, SlotPosition>> slots) {
+        return sideBySide(targets, target -> readCluster(target, slots.getOrDefault(target.name(), Map.of())));
+    }
+
+    /** The settings that name the topics of each connector, by {@link ConnectorRef#toString()}, as Kafka Connect told last. */
+    Map<String, Map<String, String>> topicSettings() {
+        Map<String, Map<String, String>> settings = new HashMap<>();
+        watched.forEach((cluster, connectors) -> connectors.forEach((name, facts) ->
+                settings.put(new ConnectorRef(cluster, name).toString(), KafkaReader.topicSettings(facts.config()))));
+        return settings;
+    }
+
+    /** Lets Kafka be read for the connectors of a former run before Kafka Connect has told of them. */
+    void restoreTopics(Map<String, Map<String, String>> settings) {
+        for (ConnectTarget target : targets.values()) {
+            Map<String, ConnectorFacts> known = new ConcurrentHashMap<>();
+            for (String name : target.connectors()) {
+                Optional.ofNullable(settings.get(new ConnectorRef(target.name(), name).toString()))
+                        .map(config -> new ConnectorFacts(
+                                name, "", "UNKNOWN", List.of(), config, Reading.unknown("not queried yet")))
+                        .ifPresent(facts -> known.put(name, facts));
+            }
+            watched.put(target.name(), known);
+        }
+    }
+
+    /** Whatever goes wrong is about this cluster, and must not cost the databases their sample. */
+    private ClusterReading readCluster(ConnectTarget target, Map<String, SlotPosition> slots) {
+        try {
+            return readBoth(target, slots);
+        } catch (RuntimeException e) {
+            LOG.warn("Failed to read {}.", target, e);
+            String why = "unexpected response: " + e;
+            // Watched as before: what is told of it must not end for want of a reading.
+            return new ClusterReading(
+                    target,
+                    Reading.unknown(why),
+                    Optional.ofNullable(kafkas.get(target.name())).map(kafka -> Reading.unknown(why)),
+                    List.of());
+        }
+    }
+
+    private ClusterReading readBoth(ConnectTarget target, Map<String, SlotPosition> slots) {
+        GroupReader group = groups.get(target.name());
+        // Beside the others: while Kafka is silent each of them waits for it, and samples must not get rare just then.
+        CompletableFuture<List<GroupLag>> lags =
+                CompletableFuture.supplyAsync(() -> group == null ? List.of() : group.read(), threads);
+        Reading<Map<String, ConnectorFacts>> connectors = cluster(target.name()).read(slots);
+        KafkaReader kafka = kafkas.get(target.name());
+        if (kafka == null) {
+            return new ClusterReading(target, connectors, Optional.empty(), List.of());
+        }
+        // While Connect does not answer, or leaves one out, Kafka is read on for the connectors as they were last.
+        Map<String, ConnectorFacts> known =
+                watched.computeIfAbsent(target.name(), unknown -> new ConcurrentHashMap<>());
+        connectors.value().ifPresent(known::putAll);
+        known.keySet().retainAll(target.connectors());
+        Objects.requireNonNull(kafkaSettings.get(target.name()))
+                .refresh(known.values().stream()
+                        .map(found -> Pipeline.of(found.config()))
+                        .toList());
+        return new ClusterReading(
+                target, connectors, Optional.of(kafka.read(List.copyOf(known.values()))), lags.join());
+    }
+
+    /** Starts a connector's failed parts again. */
+    public void restartFailed(String cluster, String connector) throws IOException {
+        cluster(cluster).restartFailed(connector);
+    }
+
+    /** Starts a connector and all its tasks again. */
+    public void restart(String cluster, String connector) throws IOException {
+        cluster(cluster).restart(connector);
+    }
+
+    /** Stops a connector; its offsets stay. */
+    public void stop(String cluster, String connector) throws IOException {
+        cluster(cluster).stop(connector);
+    }
+
+    /** Writes a heartbeat into a database's WAL. */
+    public void emitHeartbeat(String database) throws SQLException {
+        Objects.requireNonNull(databases.get(database), database).emitHeartbeat();
+    }
+
+    /** Notes in its database that a slot owes events; false when there was nothing to note. */
+    public boolean keepEvents(ExpectedSlot slot, PendingReplay debt) throws SQLException {
+        return Objects.requireNonNull(databases.get(slot.database()), slot.database())
+                .keepEvents(slot, debt);
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        databases.values().forEach(PostgresReader::close);
+        kafkas.values().forEach(KafkaReader::close);
+        groups.values().forEach(GroupReader::close);
+    }
+
+    private ConnectReader cluster(String name) {
+        return Objects.requireNonNull(clusters.get(name), name);
+    }
+
+    private <S, R> Map<String, R> sideBySide(Map<String, S> sources, Function<S, R> read) {
+        Map<String, CompletableFuture<R>> running = new LinkedHashMap<>();
+        sources.forEach(
+                (name, source) -> running.put(name, CompletableFuture.supplyAsync(() -> read.apply(source), threads)));
+        Map<String, R> answers = new LinkedHashMap<>();
+        running.forEach((name, answer) -> answers.put(name, answer.join()));
+        return answers;
+    }
+}

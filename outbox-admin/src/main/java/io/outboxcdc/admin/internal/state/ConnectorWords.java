@@ -1,0 +1,134 @@
+package io.outboxcdc.admin.internal.state;
+
+import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
+
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What the connector has to do with it, in words. */
+final class ConnectorWords {
+
+    private ConnectorWords() {}
+
+    /** Why nobody reads the slot. */
+    static String whyInactive(Observation sample) {
+        if (sample.connector().isEmpty()) {
+            return "the slot is inactive";
+        }
+        if (sample.otherSlot().isPresent()) {
+            return "the slot is inactive: " + readsAnother(sample);
+        }
+        String name = name(sample);
+        Reading<Optional<ConnectorFacts>> reading = sample.connector().get();
+        if (sample.isKafkaSilent() && !isHeldByAPerson(sample)) {
+            return "the slot is inactive, since no connector runs without Kafka: "
+                    + sample.kafka().flatMap(Reading::reason).orElse("");
+        }
+        if (reading.reason().isPresent()) {
+            return "the slot is inactive, and Kafka Connect cannot be queried: "
+                    + reading.reason().get();
+        }
+        Optional<ConnectorFacts> found = sample.connectorFacts();
+        if (found.isEmpty()) {
+            return "the slot is inactive: there is no connector " + name;
+        }
+        return "the slot is inactive: " + why(name, found.get());
+    }
+
+    /** Whether somebody has stopped or paused the connector: it would not run with Kafka either. */
+    static boolean isHeldByAPerson(Observation sample) {
+        return sample.connectorFacts()
+                .map(ConnectorFacts::state)
+                .filter(state -> state.equals("STOPPED") || state.equals("PAUSED"))
+                .isPresent();
+    }
+
+    private static String why(String name, ConnectorFacts connector) {
+        if (connector.state().equals("STOPPED") || connector.state().equals("PAUSED")) {
+            return "connector " + name + " is " + connector.state();
+        }
+        if (!connector.failedTasks().isEmpty()) {
+            return connector.failedTasks().stream()
+                    .map(task -> "task " + task.id() + " of connector " + name + " has FAILED"
+                            + task.failure()
+                                    .map(failure -> ": " + failure.cause())
+                                    .orElse(""))
+                    .collect(Collectors.joining("; "));
+        }
+        if (connector.state().equals("FAILED")) {
+            return "connector " + name + " has FAILED";
+        }
+        if (connector.saysRunning()) {
+            return "connector " + name + " reports RUNNING, but its task has no connection: "
+                    + connector
+                            .offset()
+                            .reason()
+                            .map(why -> "it cannot read its offset from Kafka (" + why + ")")
+                            .orElse("it has crashed or cannot start");
+        }
+        return "connector " + name + " is " + connector.state() + " and has "
+                + (connector.tasks().isEmpty()
+                        ? "no task"
+                        : "no running task ("
+                                + connector.tasks().stream()
+                                        .map(task -> "task " + task.id() + " " + task.state())
+                                        .collect(Collectors.joining(", "))
+                                + ")");
+    }
+
+    /** Why a reader that answers confirms nothing. */
+    static String whyNothingIsConfirmed(Observation sample) {
+        Optional<ConnectorFacts> connector = sample.connectorFacts();
+        if (sample.otherSlot().isPresent()) {
+            return readsAnother(sample) + ", and this slot's client is not monitored";
+        }
+        if (sample.isKafkaSilent()) {
+            return sample.kafka().flatMap(Reading::reason).orElse("");
+        }
+        if (sample.beingDecoded()) {
+            return "the server is decoding a large transaction or old WAL, and nothing can be confirmed until it"
+                    + " finishes";
+        }
+        if (connector.isPresent() && connector.get().offset().reason().isPresent()) {
+            return "Kafka Connect does not return the stored offset ("
+                    + connector.get().offset().reason().get() + "), so check Kafka first";
+        }
+        if (connector.isPresent() && !connector.get().config().containsKey("heartbeat.action.query")) {
+            return "the connector has no heartbeat.action.query, and without one an idle outbox confirms nothing";
+        }
+        if (sample.connector().map(reading -> reading.reason().isPresent()).orElse(false)) {
+            return "Kafka Connect cannot be queried: "
+                    + sample.connector().get().reason().orElse("");
+        }
+        return sample.heartbeatsArrive()
+                ? "its heartbeats reach Kafka, but its position does not advance: either heartbeat.action.query fails,"
+                        + " or an event topic rejects writes"
+                : "the changes it received have not reached Kafka";
+    }
+
+    /** Of a connector whose {@code slot.name} is not the expected slot. */
+    static String readsAnother(Observation sample) {
+        return "connector " + name(sample) + " reads slot " + sample.otherSlot().orElse("") + ", not this one";
+    }
+
+    /** Begins what is said of a publication that is not the expected one. */
+    static String readsAnother(Observation sample, PublicationFacts publication) {
+        String expected = sample.expected().publication();
+        return publication.name().equals(expected)
+                        || sample.expected().connector().isEmpty()
+                ? ""
+                : "connector " + name(sample) + " reads publication " + publication.name() + ", not " + expected + ": ";
+    }
+
+    /** What to do about it. */
+    static String nameTheSame(Observation sample) {
+        ExpectedSlot expected = sample.expected();
+        return "Set slot.name of the connector to " + expected.slot() + ", or configure the slot's connector (database."
+                + expected.database() + ".slot." + expected.slot() + ".connector) or the slot to monitor (database."
+                + expected.database() + ".slots).";
+    }
+
+    static String name(Observation sample) {
+        return sample.expected().connector().map(ConnectorRef::toString).orElse("(none)");
+    }
+}

@@ -1,0 +1,61 @@
+package io.outboxcdc.admin.internal.state;
+
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A slot that has to be there.
+ *
+ * @param database the name that the configuration gives to the database
+ * @param connector who reads it; empty when that is not watched
+ * @param failoverRequired whether a standby has to keep a copy of it
+ * @param declared the pipeline of a connector file, used until Connect reports the deployed one
+ * @param accepted finding codes that raise no preflight alert
+ */
+public record ExpectedSlot(
+        String database,
+        String slot,
+        String publication,
+        String table,
+        Optional<ConnectorRef> connector,
+        boolean failoverRequired,
+        Optional<Pipeline> declared,
+        Set<String> accepted) {
+
+    public ExpectedSlot(
+            String database,
+            String slot,
+            String publication,
+            String table,
+            Optional<ConnectorRef> connector,
+            boolean failoverRequired) {
+        this(database, slot, publication, table, connector, failoverRequired, Optional.empty(), Set.of());
+    }
+
+    /** A connector in one of the watched Connect clusters. */
+    public record ConnectorRef(String cluster, String name) {
+
+        @Override
+        public String toString() {
+            return cluster + "/" + name;
+        }
+    }
+
+    /** Names the slot among all that are expected. */
+    public String key() {
+        return database + "/" + slot;
+    }
+
+    public TableId tableId() {
+        return TableId.parse(table);
+    }
+
+    /** The pipeline as far as the monitor's own configuration describes it. */
+    public Pipeline assumedPipeline() {
+        return declared.map(pipeline -> pipeline.assuming(slot, publication))
+                .orElseGet(() -> Pipeline.withoutConnector(slot, publication));
+    }
+}

@@ -1,0 +1,46 @@
+package io.outboxcdc.admin.internal.state;
+
+import org.postgresql.replication.LogSequenceNumber;
+
+/**
+ * A position in the write-ahead log, in bytes since its beginning.
+ *
+ * @param position never negative: PostgreSQL would need centuries to reach 2^63
+ */
+public record Lsn(long position) implements Comparable<Lsn> {
+
+    /** Reads PostgreSQL's text form, {@code 16/B374D848}. */
+    public static Lsn parse(String text) {
+        // The driver turns malformed text into position 0, or truncates it.
+        if (!text.matches("\\p{XDigit}{1,8}/\\p{XDigit}{1,8}")) {
+            throw new NumberFormatException("Not an LSN such as 16/B374D848: " + text);
+        }
+        return new Lsn(LogSequenceNumber.valueOf(text).asLong());
+    }
+
+    /** Bytes from {@code earlier} to here; negative when it is not earlier. */
+    public long minus(Lsn earlier) {
+        return position - earlier.position;
+    }
+
+    /** As {@link #minus}, and 0 when {@code earlier} is not earlier. */
+    public long bytesSince(Lsn earlier) {
+        return Math.max(0, minus(earlier));
+    }
+
+    /** Whether this lies behind {@code other}. */
+    public boolean isAfter(Lsn other) {
+        return position > other.position;
+    }
+
+    @Override
+    public int compareTo(Lsn other) {
+        return Long.compare(position, other.position);
+    }
+
+    /** PostgreSQL's text form. */
+    @Override
+    public String toString() {
+        return LogSequenceNumber.valueOf(position).asString();
+    }
+}

@@ -1,0 +1,59 @@
+package io.outboxcdc.admin.internal.state;
+
+import io.outboxcdc.admin.model.Pipeline;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The position that a Debezium PostgreSQL connector has stored with Connect.
+ *
+ * @param committed the last commit that was sent whole ({@code lsn_commit}); empty before the first
+ * @param processed the last change that was sent whole ({@code lsn_proc})
+ * @param latest the last change that was sent ({@code lsn})
+ * @param time when the transaction of that change was committed ({@code ts_usec})
+ * @param timeline of these positions; stored only by a task that checks continuity
+ * @param divergence kept by the task for seven days
+ * @param deliveryGuard whether the task had installed its delivery guard
+ */
+public record StoredOffset(
+        Optional<Lsn> committed,
+        Optional<Lsn> processed,
+        Optional<Lsn> latest,
+        Optional<Instant> time,
+        Optional<Integer> timeline,
+        Optional<Divergence> divergence,
+        Optional<Boolean> deliveryGuard) {
+
+    /** One with Debezium's fields only. */
+    public StoredOffset(
+            Optional<Lsn> committed, Optional<Lsn> processed, Optional<Lsn> latest, Optional<Instant> time) {
+        this(committed, processed, latest, time, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** One that does not tell its time. */
+    public StoredOffset(Optional<Lsn> committed, Optional<Lsn> processed, Optional<Lsn> latest) {
+        this(committed, processed, latest, Optional.empty());
+    }
+
+    /** The farthest position in it. */
+    public Optional<Lsn> farthest() {
+        return Stream.of(committed, processed, latest).flatMap(Optional::stream).max(Lsn::compareTo);
+    }
+
+    /** The same history at another position. */
+    public StoredOffset movedTo(Optional<Lsn> position) {
+        return new StoredOffset(position, position, position, Optional.empty(), timeline, divergence, deliveryGuard);
+    }
+
+    /** Whether the task will compare it with the server's history before reading. Older plugins store no timeline, and do not. */
+    public boolean isCheckedBy(Pipeline pipeline) {
+        return timeline.isPresent() && pipeline.usesOutboxConnector();
+    }
+
+    /** Whether it was stored before the promotion that began this timeline. */
+    public boolean precedes(int serverTimeline) {
+        return timeline.filter(stored -> stored < serverTimeline).isPresent();
+    }
+}
