@@ -59,6 +59,21 @@ public record TableName(String schema, String table) {
         return quote(schema) + "." + quote(table);
     }
 
+    /** {@link #sql} as a string literal, for {@code regclass} arguments. Prefer a statement parameter. */
+    public String literal() {
+        return openLiteral(sql()) + "'";
+    }
+
+    /** The text whose hash identifies the advisory locks that this outbox's writers share with the polling relay. */
+    public String relayLockKey() {
+        return equals(OUTBOX) ? "public.outbox" : sql();
+    }
+
+    /** The text whose hash identifies the advisory lock that serializes the maintenance of this outbox. */
+    public String maintenanceLockKey() {
+        return (equals(OUTBOX) ? "outbox" : sql()) + " upkeep";
+    }
+
     /** A supporting table or function: {@code related("slot")} of {@code public.outbox} is {@code public.outbox_slot}. */
     public TableName related(String suffix) {
         return new TableName(schema, table + "_" + suffix);
@@ -84,7 +99,8 @@ public record TableName(String schema, String table) {
         return readable(schema) + "." + readable(table);
     }
 
-    static String quote(String identifier) {
+    /** Quotes any identifier, such as a column, a role or a publication. */
+    public static String quote(String identifier) {
         return '"' + identifier.replace("\"", "\"\"") + '"';
     }
 

@@ -43,6 +43,21 @@ class NamesTest {
     }
 
     @Test
+    void aLiteralEscapesBothKindsOfQuote() {
+        assertThat(new TableName("a\"b", "o'x").literal()).isEqualTo("'\"a\"\"b\".\"o''x\"'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"public.outbox", "shop.outbox", "shop.\"Order Events\""})
+    void lockKeysMatchThoseInTheScripts(String name) {
+        TableName table = TableName.parse(name);
+        SqlScripts scripts = SqlScripts.bundled().named(PipelineNames.of("shop").withOutbox(table));
+
+        assertThat(String.join("\n", scripts.texts().values()))
+                .contains("hashtext('" + table.relayLockKey() + "')", "('" + table.maintenanceLockKey() + "'");
+    }
+
+    @Test
     void serverWideNamesDeriveFromThePipelineName() {
         PipelineNames names = PipelineNames.of("order-service");
 
