@@ -1,5 +1,12 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.monitor.core.ExpectedSlot;
+import io.outboxcdc.monitor.core.Failover;
+import io.outboxcdc.monitor.core.ServerFacts;
+import io.outboxcdc.monitor.read.DatabaseTarget;
+import io.outboxcdc.monitor.read.PostgresReader;
+import java.util.Optional;
+import java.util.OptionalLong;
 import io.outboxcdc.it.RequiresProgram;
 import io.outboxcdc.it.ReservedPorts;
 import io.outboxcdc.it.TestHome;
@@ -36,7 +43,7 @@ class FailoverFindingsIT {
     private Path folder;
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void eachStepOfPreparingAStandbyRemovesItsWarning() throws Exception {
         try (SynchronizedPair cluster = new SynchronizedPair(folder)) {
             install(cluster);
@@ -75,8 +82,10 @@ class FailoverFindingsIT {
             expect(cluster, options, LEFTOVER, ASYNCHRONOUS);
 
             DatabaseCluster.query(cluster.standby(), "SELECT pg_drop_replication_slot('outbox')");
-            prepareWithoutConnector(cluster);
+            assertThat(readinessProblems(cluster)).isNotEmpty();
+prepareWithoutConnector(cluster);
             expect(cluster, options, ASYNCHRONOUS);
+await().untilAsserted(() -> assertThat(readinessProblems(cluster)).isEmpty());
 
             cluster.configure("{pause: true, slots: null, ignore_slots: null}");
             await().atMost(DatabaseCluster.SOON)
@@ -87,7 +96,18 @@ class FailoverFindingsIT {
         }
     }
 
-    private static void install(DatabaseCluster cluster) throws SQLException {
+    /** What the monitor reports with {@code failover.required}. */
+private static List<String> readinessProblems(DatabaseCluster cluster) {
+ExpectedSlot slot = new ExpectedSlot("shop", "outbox", "outbox", "public.outbox", Optional.empty(), true);
+String url = "jdbc:postgresql://127.0.0.1:%d/postgres";
+try (PostgresReader reader = new PostgresReader(new DatabaseTarget("shop", url.formatted(cluster.address().port()), "outbox_monitor", "", List.of(slot),
+Optional.empty(), OptionalLong.empty(), Optional.empty(), List.of(url.formatted(cluster.standby().port()))))) {
+ServerFacts server = reader.read().value().orElseThrow();
+return Failover.problems(slot, Optional.ofNullable(server.slots().get("outbox")), server);
+}
+}
+
+private static void install(DatabaseCluster cluster) throws SQLException {
         try (Connection connection = cluster.address().connect()) {
             OutboxSql.inFolder(TestHome.path().resolve("sql")).applyTo(connection);
         }

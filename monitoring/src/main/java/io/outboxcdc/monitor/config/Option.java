@@ -95,7 +95,7 @@ enum Option {
             "database.<database>.slot.<slot>.failover.required",
             Kind.SWITCH,
             "off",
-            "Whether a standby must synchronize the slot (PostgreSQL 17 and later)."),
+            "Whether a standby must synchronize the slot. Before PostgreSQL 17, requires standby URLs."),
 
     CLUSTERS("connect.clusters", Kind.NAMES, "", "Comma-separated labels of the Connect clusters to monitor."),
     CLUSTER_URL("connect.<cluster>.url", Kind.TEXT, null, "REST API, as a URL or host:port."),
