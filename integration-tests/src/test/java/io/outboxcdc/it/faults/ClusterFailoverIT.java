@@ -38,31 +38,37 @@ class ClusterFailoverIT {
     }
 
     @ParameterizedTest
-@EnumSource
-@RequiresProgram({"patroni", "patronictl", "etcd", "haproxy"})
-void aWatcherRecoversASlotThatPatroniDoesNotCopy(Profile profile) throws Exception {
-try (PatroniCluster cluster = new PatroniCluster(folder)) {
-cluster.start();
-try (FailoverRun run = new FailoverRun(cluster, profile, folder)) {
-Thread watcher = new Thread(() -> System.out.println(run.outboxctl("slot", "recover", "--watch", "--jdbc-url=" + cluster.address().jdbcUrlWithoutPassword())));
-Load load = run.load();
-watcher.start();
-try (load) {
-run.deliver(20);
-cluster.switchOver();
-DatabaseCluster.awaitTrue(cluster.address(), "SELECT count(*) > 0 FROM pg_stat_replication WHERE usename = 'outbox_cdc' OR application_name LIKE 'Debezium%'");
-run.deliver(20);
-} finally {
-watcher.interrupt();
-watcher.join(DatabaseCluster.SOON.toMillis());
-}
+    @EnumSource
+    @RequiresProgram({"patroni", "patronictl", "etcd", "haproxy"})
+    void aWatcherRecoversASlotThatPatroniDoesNotCopy(Profile profile) throws Exception {
+        try (PatroniCluster cluster = new PatroniCluster(folder)) {
+            cluster.start();
+            try (FailoverRun run = new FailoverRun(cluster, profile, folder)) {
+                Thread watcher = new Thread(() -> System.out.println(run.outboxctl(
+                        "slot",
+                        "recover",
+                        "--watch",
+                        "--jdbc-url=" + cluster.address().jdbcUrlWithoutPassword())));
+                Load load = run.load();
+                watcher.start();
+                try (load) {
+                    run.deliver(20);
+                    cluster.switchOver();
+                    DatabaseCluster.awaitTrue(
+                            cluster.address(),
+                            "SELECT count(*) > 0 FROM pg_stat_replication WHERE usename = 'outbox_cdc' OR application_name LIKE 'Debezium%'");
+                    run.deliver(20);
+                } finally {
+                    watcher.interrupt();
+                    watcher.join(DatabaseCluster.SOON.toMillis());
+                }
 
-assertThat(run.assertEveryRowArrivedInOrder()).isEmpty();
-}
-}
-}
+                assertThat(run.assertEveryRowArrivedInOrder()).isEmpty();
+            }
+        }
+    }
 
-private void changePrimaryThreeTimes(DatabaseCluster cluster, Profile profile) throws Exception {
+    private void changePrimaryThreeTimes(DatabaseCluster cluster, Profile profile) throws Exception {
         try (FailoverRun run = new FailoverRun(cluster, profile, folder)) {
             Load load = run.load();
             try (load) {

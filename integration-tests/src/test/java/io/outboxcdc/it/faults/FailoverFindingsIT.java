@@ -1,12 +1,10 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.monitor.core.ExpectedSlot;
-import io.outboxcdc.monitor.core.Failover;
-import io.outboxcdc.monitor.core.ServerFacts;
-import io.outboxcdc.monitor.read.DatabaseTarget;
-import io.outboxcdc.monitor.read.PostgresReader;
-import java.util.Optional;
-import java.util.OptionalLong;
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.read.PostgresReader;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.Failover;
+import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.it.RequiresProgram;
 import io.outboxcdc.it.ReservedPorts;
 import io.outboxcdc.it.TestHome;
@@ -23,6 +21,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
@@ -83,9 +83,9 @@ class FailoverFindingsIT {
 
             DatabaseCluster.query(cluster.standby(), "SELECT pg_drop_replication_slot('outbox')");
             assertThat(readinessProblems(cluster)).isNotEmpty();
-prepareWithoutConnector(cluster);
+            prepareWithoutConnector(cluster);
             expect(cluster, options, ASYNCHRONOUS);
-await().untilAsserted(() -> assertThat(readinessProblems(cluster)).isEmpty());
+            await().untilAsserted(() -> assertThat(readinessProblems(cluster)).isEmpty());
 
             cluster.configure("{pause: true, slots: null, ignore_slots: null}");
             await().atMost(DatabaseCluster.SOON)
@@ -97,17 +97,25 @@ await().untilAsserted(() -> assertThat(readinessProblems(cluster)).isEmpty());
     }
 
     /** What the monitor reports with {@code failover.required}. */
-private static List<String> readinessProblems(DatabaseCluster cluster) {
-ExpectedSlot slot = new ExpectedSlot("shop", "outbox", "outbox", "public.outbox", Optional.empty(), true);
-String url = "jdbc:postgresql://127.0.0.1:%d/postgres";
-try (PostgresReader reader = new PostgresReader(new DatabaseTarget("shop", url.formatted(cluster.address().port()), "outbox_monitor", "", List.of(slot),
-Optional.empty(), OptionalLong.empty(), Optional.empty(), List.of(url.formatted(cluster.standby().port()))))) {
-ServerFacts server = reader.read().value().orElseThrow();
-return Failover.problems(slot, Optional.ofNullable(server.slots().get("outbox")), server);
-}
-}
+    private static List<String> readinessProblems(DatabaseCluster cluster) {
+        ExpectedSlot slot = new ExpectedSlot("shop", "outbox", "outbox", "public.outbox", Optional.empty(), true);
+        String url = "jdbc:postgresql://127.0.0.1:%d/postgres";
+        try (PostgresReader reader = new PostgresReader(new DatabaseTarget(
+                "shop",
+                url.formatted(cluster.address().port()),
+                "outbox_monitor",
+                "",
+                List.of(slot),
+                Optional.empty(),
+                OptionalLong.empty(),
+                Optional.empty(),
+                List.of(url.formatted(cluster.standby().port()))))) {
+            ServerFacts server = reader.read().value().orElseThrow();
+            return Failover.problems(slot, Optional.ofNullable(server.slots().get("outbox")), server);
+        }
+    }
 
-private static void install(DatabaseCluster cluster) throws SQLException {
+    private static void install(DatabaseCluster cluster) throws SQLException {
         try (Connection connection = cluster.address().connect()) {
             OutboxSql.inFolder(TestHome.path().resolve("sql")).applyTo(connection);
         }

@@ -138,7 +138,8 @@ final class FailoverRun implements AutoCloseable {
 
     /** The tools report these events, and no gap. */
     void assertReported(Set<UUID> abandoned) throws Exception {
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(TrialMonitor.get(monitor, "/api/detail"))
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(TrialMonitor.get(monitor, "/api/detail"))
                         .contains("\"state\":\"OK\"", "HISTORY_DIVERGED")
                         .doesNotContain("OutboxOffset"));
         stack.execute("SELECT outbox_delete_old()");

@@ -42,10 +42,10 @@ final class TrialMonitor {
 
     /** The JSON that it has of its slots and connectors. */
     static String status(SlotMonitor monitor) throws IOException {
-return get(monitor, "/api/status");
-}
+        return get(monitor, "/api/status");
+    }
 
-static String get(SlotMonitor monitor, String path) throws IOException {
+    static String get(SlotMonitor monitor, String path) throws IOException {
         try (InputStream answer = monitor.url().resolve(path).toURL().openStream()) {
             return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
         }
