@@ -3,11 +3,11 @@ package io.outboxcdc.spring;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.outboxcdc.sql.TableName;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
@@ -17,10 +17,12 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.kafka.listener.RecordInterceptor;
+import org.springframework.kafka.listener.adapter.RecordFilterStrategy;
 import org.springframework.kafka.support.converter.RecordMessageConverter;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.function.SingletonSupplier;
 
-import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
 
@@ -35,15 +37,23 @@ import javax.sql.DataSource;
 public final class InboxAutoConfiguration {
 
     @Bean
+    InboxDatabase outboxInboxDatabase(
+            OutboxProperties properties,
+            ListableBeanFactory beans,
+            ObjectProvider<DataSource> dataSource,
+            ObjectProvider<PlatformTransactionManager> transactionManager) {
+        return InboxDatabase.resolve(properties.inbox(), beans, dataSource::getObject, transactionManager::getObject);
+    }
+
+    @Bean
     @DependsOn("outboxSqlInstaller")
     InboxGroups inboxGroups(
-            DataSource dataSource,
-            PlatformTransactionManager transactionManager,
+            InboxDatabase database,
             OutboxProperties properties,
             ObjectProvider<ObservationRegistry> observations,
             ObjectProvider<InboxGroups.Observer> observers) {
         return new InboxGroups(
-                new ManagedTransactions(dataSource, transactionManager),
+                new ManagedTransactions(database.dataSource(), database.manager()),
                 properties.inbox(),
                 observations.getIfUnique(() -> ObservationRegistry.NOOP),
                 observers.stream().toList());
@@ -56,14 +66,23 @@ public final class InboxAutoConfiguration {
             InboxGroups groups,
             PayloadMapper mapper,
             ObjectProvider<RecordMessageConverter> converter,
+            ObjectProvider<RecordInterceptor<Object, Object>> interceptor,
+            ObjectProvider<RecordFilterStrategy<Object, Object>> filter,
+            InboxDatabase database,
+            OutboxProperties properties,
+            ListableBeanFactory beans,
             Environment environment) {
-        InboxContainerFactory factory = new InboxContainerFactory(kafkaConsumerFactory, groups);
-        factory.setRecordMessageConverter(converter.getIfUnique(() -> new PayloadConverter(mapper)));
-        Binder binder = Binder.get(environment);
-        binder.bind("spring.kafka.listener.auto-startup", Boolean.class).ifBound(factory::setAutoStartup);
-        binder.bind("spring.kafka.listener.concurrency", Integer.class).ifBound(factory::setConcurrency);
-        binder.bind("spring.kafka.listener.auth-exception-retry-interval", Duration.class)
-                .ifBound(factory.getContainerProperties()::setAuthExceptionRetryInterval);
+        ListenerSettings settings = new ListenerSettings(environment, beans);
+        RecordHandlers handlers = new RecordHandlers(
+                settings.unique(converter, RecordMessageConverter.class).orElseGet(() -> new PayloadConverter(mapper)),
+                // Resolved later, because they may depend on the listener bean that is being created.
+                SingletonSupplier.of(() -> settings.unique(interceptor, RecordInterceptor.class)),
+                SingletonSupplier.of(() -> settings.unique(filter, RecordFilterStrategy.class)),
+                properties.inbox().unhandled());
+        ListenerRules rules =
+                new ListenerRules(new TransactionRules(beans, database.manager()), settings.batchByDefault());
+        InboxContainerFactory factory = new InboxContainerFactory(kafkaConsumerFactory, groups, rules, handlers);
+        settings.applyTo(factory);
         return factory;
     }
 
@@ -73,13 +92,14 @@ public final class InboxAutoConfiguration {
         @Bean
         @Lazy
         InboxGroups.Observer inboxMetrics(
-                ObjectProvider<MeterRegistry> registry, DataSource dataSource, OutboxProperties properties) {
-            return (group, receiver) -> Optional.ofNullable(registry.getIfAvailable())
+                ObjectProvider<MeterRegistry> registry, InboxDatabase database, OutboxProperties properties) {
+            return (group, receiver, dispatcher) -> Optional.ofNullable(registry.getIfAvailable())
                     .map(meters -> new InboxMetrics(
                             meters,
                             group,
                             receiver,
-                            dataSource,
+                            dispatcher,
+                            database.dataSource(),
                             TableName.parse(properties.inbox().table())));
         }
     }

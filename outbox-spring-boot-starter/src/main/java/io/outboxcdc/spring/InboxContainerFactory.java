@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.kafka.KafkaException;
 import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.config.KafkaListenerEndpoint;
+import org.springframework.kafka.config.MultiMethodKafkaListenerEndpoint;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.listener.AcknowledgingConsumerAwareMessageListener;
@@ -34,11 +35,16 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
     private final ConsumerFactory<byte[], byte[]> applicationConsumers;
     private final Map<String, Object> config;
     private final InboxGroups groups;
+    private final ListenerRules rules;
+    private final RecordHandlers handlers;
 
     @SuppressWarnings("unchecked") // Its listeners and post-processors do not depend on the record types.
-    InboxContainerFactory(ConsumerFactory<?, ?> consumers, InboxGroups groups) {
+    InboxContainerFactory(
+            ConsumerFactory<?, ?> consumers, InboxGroups groups, ListenerRules rules, RecordHandlers handlers) {
         this.applicationConsumers = (ConsumerFactory<byte[], byte[]>) consumers;
         this.groups = groups;
+        this.rules = rules;
+        this.handlers = handlers;
         this.config = new HashMap<>(consumers.getConfigurationProperties());
         config.putAll(ListenerRules.REQUIRED);
         config.putIfAbsent(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
@@ -47,23 +53,30 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
         applicationConsumers.getListeners().forEach(raw::addListener);
         applicationConsumers.getPostProcessors().forEach(raw::addPostProcessor);
         setConsumerFactory(raw);
+        setRecordMessageConverter(handlers.converter());
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Every record listener that an endpoint creates has this type.
     public ConcurrentMessageListenerContainer<byte[], byte[]> createListenerContainer(KafkaListenerEndpoint endpoint) {
         Map<String, Object> effective = configOf(endpoint);
-        ListenerRules.check(endpoint, effective);
+        rules.check(endpoint, effective);
         ConcurrentMessageListenerContainer<byte[], byte[]> container = super.createListenerContainer(endpoint);
         ContainerProperties properties = container.getContainerProperties();
-        var listener = (AcknowledgingConsumerAwareMessageListener<Object, Object>)
-                Objects.requireNonNull(properties.getMessageListener());
+        Object listener = Objects.requireNonNull(properties.getMessageListener());
+        String group = String.valueOf(effective.get(ConsumerConfig.GROUP_ID_CONFIG));
+        RecordDecoder decoder = new RecordDecoder(applicationConsumers, effective, declaresPayloadType(endpoint));
         InboxReceiver receiver = groups.register(
-                String.valueOf(effective.get(ConsumerConfig.GROUP_ID_CONFIG)),
-                new InboxEndpoint(container, listener, new RecordDecoder(applicationConsumers, effective)));
+                group, new InboxEndpoint(container, handlers.create(endpoint, listener, group), decoder));
         properties.setMessageListener(new Receiving(listener, receiver));
         container.setCommonErrorHandler(neverSkipping());
         return container;
+    }
+
+    private static boolean declaresPayloadType(KafkaListenerEndpoint endpoint) {
+        return ListenerMethod.of(endpoint).stream()
+                .anyMatch(method -> endpoint instanceof MultiMethodKafkaListenerEndpoint
+                        ? method.isTyped()
+                        : method.payload().resolve() != null);
     }
 
     private Map<String, Object> configOf(KafkaListenerEndpoint endpoint) {
@@ -99,7 +112,6 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
         Receiving(Object listener, InboxReceiver receiver) {
             super(listener);
             this.receiver = receiver;
-            HiddenObservations.installOn(listener);
         }
 
         /** Keeps the container from finding the adapter and replacing its observation registry. */
@@ -114,6 +126,7 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
                 ConsumerRecord<byte[], byte[]> record,
                 @Nullable Acknowledgment acknowledgment,
                 @Nullable Consumer<?, ?> consumer) {
+            InterceptingHandler.POLLING.set(consumer);
             try {
                 receiver.receive(record);
             } catch (SQLException | RuntimeException e) {
@@ -122,6 +135,8 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
                         + record.offset() + " and will retry. " + InboxTask.describe(e);
                 logger.warn(problem);
                 throw new KafkaException(problem);
+            } finally {
+                InterceptingHandler.POLLING.remove();
             }
             if (acknowledgment != null) {
                 acknowledgment.acknowledge();

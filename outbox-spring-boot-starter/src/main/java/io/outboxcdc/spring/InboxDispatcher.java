@@ -14,9 +14,13 @@ import java.sql.Connection;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
 
 /** Calls the listener of one consumer group that subscribes to a message's topic, within the message's trace. */
 final class InboxDispatcher implements MessageHandler, AutoCloseable {
+
+    final LongAdder skipped = new LongAdder();
+    final LongAdder filtered = new LongAdder();
 
     private final String group;
     private final ObservationRegistry observations;
@@ -31,7 +35,7 @@ final class InboxDispatcher implements MessageHandler, AutoCloseable {
         Assert.state(
                 endpoints.stream().allMatch(other -> Collections.disjoint(other.topics(), endpoint.topics())),
                 () -> "Two listeners of group '" + group + "' share a topic of " + endpoint.topics()
-                        + ", so each would miss messages. Give each its own groupId.");
+                        + ", so each would miss messages. Give each its own groupId, or make them @KafkaHandler methods of one listener.");
         endpoints.add(endpoint);
     }
 
@@ -51,7 +55,11 @@ final class InboxDispatcher implements MessageHandler, AutoCloseable {
         Observation observation = observe(message);
         Observation.Scope scope = observation.openScope();
         try {
-            endpoint.invoke(message);
+            switch (endpoint.invoke(message)) {
+                case HANDLED -> {}
+                case SKIPPED -> countOnCommit(skipped);
+                case FILTERED -> countOnCommit(filtered);
+            }
         } catch (Exception e) {
             observation.error(e);
             throw e;
@@ -65,6 +73,15 @@ final class InboxDispatcher implements MessageHandler, AutoCloseable {
                 }
             });
         }
+    }
+
+    private static void countOnCommit(LongAdder counter) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                counter.increment();
+            }
+        });
     }
 
     private Observation observe(InboxMessage message) {

@@ -1,7 +1,6 @@
 package io.outboxcdc.spring;
 
 import io.outboxcdc.client.inbox.InboxMessage;
-import org.springframework.kafka.listener.AcknowledgingConsumerAwareMessageListener;
 import org.springframework.kafka.listener.ListenerExecutionFailedException;
 import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.kafka.support.TopicPartitionOffset;
@@ -11,10 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** One {@code @KafkaListener}, callable with a message from Kafka or from the inbox table. */
-record InboxEndpoint(
-        MessageListenerContainer container,
-        AcknowledgingConsumerAwareMessageListener<Object, Object> listener,
-        RecordDecoder decoder) {
+record InboxEndpoint(MessageListenerContainer container, RecordHandler handler, RecordDecoder decoder) {
 
     boolean isActive() {
         return container.isRunning() && !container.isPauseRequested();
@@ -39,9 +35,9 @@ record InboxEndpoint(
         return topics().contains(message.topic());
     }
 
-    void invoke(InboxMessage message) throws Exception {
+    RecordHandler.Outcome invoke(InboxMessage message) throws Exception {
         try {
-            listener.onMessage(decoder.decode(message), null, null);
+            return handler.handle(decoder.decode(message));
         } catch (ListenerExecutionFailedException e) {
             // last_error should show what the application threw.
             throw e.getCause() instanceof Exception cause ? cause : e;

@@ -23,7 +23,7 @@ final class InboxGroups implements DisposableBean {
     /** Keeps Micrometer's meter classes, which are optional, out of this class. */
     interface Observer {
         /** Returns the work that refreshes the group's gauges, if there are any. */
-        Optional<InboxTask.Work> observe(String group, InboxReceiver receiver);
+        Optional<InboxTask.Work> observe(String group, InboxReceiver receiver, InboxDispatcher dispatcher);
     }
 
     private record Group(InboxDispatcher dispatcher, InboxReceiver receiver) {}
@@ -81,7 +81,7 @@ final class InboxGroups implements DisposableBean {
                     InboxRetention.of(transactions, name, retention.window(), table)::forget);
         }
         for (Observer observer : observers) {
-            observer.observe(name, receiver)
+            observer.observe(name, receiver, dispatcher)
                     .ifPresent(work -> schedule(
                             dispatcher, properties.metricsInterval(), subject + "count stored messages.", work));
         }

@@ -11,6 +11,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 import javax.sql.DataSource;
 
@@ -32,7 +33,13 @@ final class InboxMetrics implements InboxTask.Work {
     private final String group;
     private final String query;
 
-    InboxMetrics(MeterRegistry registry, String group, InboxReceiver receiver, DataSource dataSource, TableName table) {
+    InboxMetrics(
+            MeterRegistry registry,
+            String group,
+            InboxReceiver receiver,
+            InboxDispatcher dispatcher,
+            DataSource dataSource,
+            TableName table) {
         this.group = group;
         this.jdbc = new JdbcTemplate(dataSource);
         this.query = "SELECT count(*) FROM " + table.related("message").sql() + " WHERE consumer = ? AND state = ?";
@@ -40,6 +47,10 @@ final class InboxMetrics implements InboxTask.Work {
                         "outbox.inbox." + name, receiver, each -> (double) count.applyAsLong(each.counts()))
                 .tag("consumer", group)
                 .register(registry));
+        Map.of("skipped", dispatcher.skipped, "filtered", dispatcher.filtered)
+                .forEach((name, count) -> FunctionCounter.builder("outbox.inbox." + name, count, LongAdder::doubleValue)
+                        .tag("consumer", group)
+                        .register(registry));
         stored.forEach((state, count) -> Gauge.builder("outbox.inbox." + state, count::get)
                 .tag("consumer", group)
                 .register(registry));

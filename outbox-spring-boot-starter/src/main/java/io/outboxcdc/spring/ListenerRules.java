@@ -1,23 +1,30 @@
 package io.outboxcdc.spring;
 
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.kafka.annotation.RetryableTopic;
 import org.springframework.kafka.config.KafkaListenerEndpoint;
 import org.springframework.kafka.config.MethodKafkaListenerEndpoint;
-import org.springframework.kafka.config.MultiMethodKafkaListenerEndpoint;
 import org.springframework.kafka.support.Acknowledgment;
+import org.springframework.messaging.Message;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.Assert;
-import org.springframework.util.ClassUtils;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,10 +37,45 @@ final class ListenerRules {
     static final Map<String, String> REQUIRED = Map.of(
             ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed", ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false");
 
-    private ListenerRules() {}
+    private static final Log LOG = LogFactory.getLog(ListenerRules.class);
 
-    static void check(KafkaListenerEndpoint endpoint, Map<String, Object> config) {
-        List<String> problems = new ArrayList<>();
+    private final TransactionRules transactions;
+    private final boolean batchByDefault;
+
+    ListenerRules(TransactionRules transactions, boolean batchByDefault) {
+        this.transactions = transactions;
+        this.batchByDefault = batchByDefault;
+    }
+
+    void check(KafkaListenerEndpoint endpoint, Map<String, Object> config) {
+        List<ListenerMethod> methods = ListenerMethod.of(endpoint);
+        boolean typed = methods.stream().anyMatch(ListenerMethod::isTyped);
+        Set<String> problems = new LinkedHashSet<>();
+        Set<String> warnings = new LinkedHashSet<>();
+        checkEndpoint(endpoint, config, problems);
+        if (typed) {
+            checkEventTypes(methods, problems);
+        } else if (methods.size() > 1 && methods.stream().anyMatch(ListenerMethod::isDefault)) {
+            problems.add("remove isDefault or annotate the payloads with @AggregateEvent, because Spring picks a"
+                    + " @KafkaHandler before it converts JSON, and the default one would consume every message");
+        }
+        for (ListenerMethod method : methods) {
+            checkMethod(method.method(), problems);
+            checkBatch(method.payload(), batchByDefault && endpoint.getBatchListener() == null, problems);
+            // Released versions accepted untyped listeners with these settings, so they must still start.
+            transactions.check(method, typed ? problems : warnings, warnings);
+        }
+        Assert.state(
+                problems.isEmpty(),
+                () -> "The listener " + methods + " cannot use the inbox: " + String.join("; ", problems) + ".");
+        if (!warnings.isEmpty()) {
+            LOG.warn(
+                    "Check @Transactional on the inbox listener " + methods + ": " + String.join("; ", warnings) + ".");
+        }
+    }
+
+    private static void checkEndpoint(
+            KafkaListenerEndpoint endpoint, Map<String, Object> config, Set<String> problems) {
         if (Objects.toString(config.get(ConsumerConfig.GROUP_ID_CONFIG), "").isBlank()) {
             problems.add("set groupId, which names the consumer in the inbox");
         }
@@ -51,23 +93,43 @@ final class ListenerRules {
             problems.add(
                     "remove errorHandler, which would commit the claim and the partial effect of a failed message");
         }
-        if (endpoint instanceof MultiMethodKafkaListenerEndpoint<?, ?> multiple
-                && multiple.getDefaultMethod() != null
-                && multiple.getMethods().size() > 1) {
-            problems.add("remove isDefault, because Spring picks a @KafkaHandler before it converts JSON,"
-                    + " and the default one would consume every message");
-        }
-        List<Method> methods = methods(endpoint);
-        methods.forEach(method -> checkMethod(method, problems));
-        Assert.state(
-                problems.isEmpty(),
-                () -> "The listener "
-                        + methods.stream()
-                                .map(ClassUtils::getQualifiedMethodName)
-                                .toList() + " cannot use the inbox: " + String.join("; ", problems) + ".");
     }
 
-    private static void checkMethod(Method method, List<String> problems) {
+    private static void checkEventTypes(List<ListenerMethod> methods, Set<String> problems) {
+        Set<String> eventTypes = new HashSet<>();
+        for (ListenerMethod method : methods) {
+            if (method.isDefault()) {
+                if (method.isTyped()) {
+                    problems.add(
+                            "remove isDefault from " + method + ", which would read every other event type as its own");
+                }
+                continue;
+            }
+            method.payloadClasses().forEach(type -> {
+                Optional<String> name = EventDescriptor.of(type).map(EventDescriptor::eventType);
+                if (name.isEmpty()) {
+                    problems.add("annotate " + type.getName() + " with @AggregateEvent, or set isDefault on " + method);
+                } else if (Modifier.isAbstract(type.getModifiers())) {
+                    problems.add("make " + type.getName()
+                            + " sealed or handle its subclasses, so that their event types are known");
+                } else if (!eventTypes.add(name.get())) {
+                    problems.add("keep only one handler and one class for event type '" + name.get() + "'");
+                }
+            });
+        }
+    }
+
+    private static void checkBatch(ResolvableType payload, boolean batch, Set<String> problems) {
+        Class<?> element = payload.asCollection().getGeneric().toClass();
+        if (payload.toClass() == ConsumerRecords.class || element == ConsumerRecord.class || element == Message.class) {
+            problems.add("take one message instead of a batch, because each has its own transaction");
+        } else if (batch && Collection.class.isAssignableFrom(payload.toClass())) {
+            problems.add("take one message, because spring.kafka.listener.type=batch does not apply,"
+                    + " or set batch = \"false\" if each payload is a JSON array");
+        }
+    }
+
+    private static void checkMethod(Method method, Set<String> problems) {
         if (method.getReturnType() != void.class) {
             problems.add("return void, and publish replies through the outbox");
         }
@@ -86,20 +148,12 @@ final class ListenerRules {
         annotation(method, Transactional.class)
                 .map(Transactional::propagation)
                 .filter(Set.of(Propagation.REQUIRES_NEW, Propagation.NOT_SUPPORTED, Propagation.NEVER)::contains)
-                .ifPresent(propagation -> problems.add(
-                        "remove propagation " + propagation + ", which leaves the transaction of the claim"));
+                .ifPresent(propagation -> problems.add(TransactionRules.leavesTheClaim(propagation.name())));
     }
 
     private static <A extends Annotation> Optional<A> annotation(Method method, Class<A> type) {
         return Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, type))
                 .or(() -> Optional.ofNullable(
                         AnnotatedElementUtils.findMergedAnnotation(method.getDeclaringClass(), type)));
-    }
-
-    private static List<Method> methods(KafkaListenerEndpoint endpoint) {
-        if (endpoint instanceof MultiMethodKafkaListenerEndpoint<?, ?> multiple) {
-            return multiple.getMethods();
-        }
-        return endpoint instanceof MethodKafkaListenerEndpoint<?, ?> single ? List.of(single.getMethod()) : List.of();
     }
 }

@@ -1,9 +1,12 @@
 package io.outboxcdc.spring;
 
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.kafka.support.KafkaUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
@@ -25,6 +28,9 @@ import javax.sql.DataSource;
  * commits it. Repositories and templates that a listener calls therefore join the transaction of the claim.
  */
 final class ManagedTransactions extends AbstractDataSource {
+
+    private static final Log LOG = LogFactory.getLog(ManagedTransactions.class);
+    private static final int VALIDATION_SECONDS = 5;
 
     private final DataSource dataSource;
     private final PlatformTransactionManager manager;
@@ -64,9 +70,17 @@ final class ManagedTransactions extends AbstractDataSource {
                 NestedExceptionUtils.getMostSpecificCause(failure).toString(), failure);
     }
 
+    /** Omits the exception's message, which can quote a payload. */
+    private static String origin(Throwable failure) {
+        StackTraceElement[] frames = failure.getStackTrace();
+        return failure.getClass().getName() + (frames.length == 0 ? "" : " at " + frames[0]);
+    }
+
     private final class Boundary implements InvocationHandler, TransactionSynchronization {
         private final TransactionStatus status;
         private final Connection connection;
+        private boolean committed;
+        private boolean connected = true;
 
         Boundary(TransactionStatus status, Connection connection) {
             this.status = status;
@@ -79,15 +93,14 @@ final class ManagedTransactions extends AbstractDataSource {
             if (status.isCompleted()) {
                 // The connection is back in the pool, which resets and validates it.
                 return switch (name) {
-                    case "isValid" -> true;
+                    case "isValid" -> connected;
                     case "close", "rollback", "abort", "setAutoCommit", "setNetworkTimeout" -> null;
                     default -> throw new SQLException("Cannot call " + name + " after the transaction has completed.");
                 };
             }
             try {
                 if (name.equals("commit")) {
-                    TransactionSynchronizationManager.registerSynchronization(this);
-                    manager.commit(status);
+                    commit();
                 } else if (name.equals("close") || (name.equals("rollback") && arguments == null)) {
                     manager.rollback(status);
                 } else {
@@ -98,6 +111,31 @@ final class ManagedTransactions extends AbstractDataSource {
                 throw e.getTargetException();
             } catch (RuntimeException e) {
                 throw asSqlException(e);
+            }
+        }
+
+        private void commit() {
+            TransactionSynchronizationManager.registerSynchronization(this);
+            try {
+                manager.commit(status);
+            } catch (RuntimeException e) {
+                if (!committed) {
+                    throw e;
+                }
+                LOG.warn("A message of group '" + KafkaUtils.getConsumerGroupId()
+                        + "' was committed and will not be retried, but an afterCommit callback failed with "
+                        + origin(NestedExceptionUtils.getMostSpecificCause(e)) + ".");
+            }
+        }
+
+        /** The last chance to tell an outage from a rejected commit, before the connection returns to the pool. */
+        @Override
+        public void afterCompletion(int outcome) {
+            committed = outcome == STATUS_COMMITTED;
+            try {
+                connected = committed || connection.isValid(VALIDATION_SECONDS);
+            } catch (SQLException e) {
+                connected = false;
             }
         }
 

@@ -6,6 +6,7 @@ import io.outboxcdc.client.outbox.Outbox;
 import io.outboxcdc.client.outbox.TraceContext;
 import io.outboxcdc.sql.TableName;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -57,16 +58,25 @@ public final class OutboxAutoConfiguration {
     @Bean
     @Lazy(false)
     @DependsOnDatabaseInitialization
-    SqlInstaller outboxSqlInstaller(ObjectProvider<DataSource> dataSource, OutboxProperties properties) {
-        return new SqlInstaller(dataSource::getObject, properties);
+    SqlInstaller outboxSqlInstaller(
+            ObjectProvider<DataSource> dataSource, OutboxProperties properties, ListableBeanFactory beans) {
+        return new SqlInstaller(
+                dataSource::getObject, () -> InboxDatabase.chosenSource(properties.inbox(), beans), properties);
     }
 
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnSingleCandidate(DataSource.class)
     @DependsOn("outboxSqlInstaller")
-    OutboxPublisher outboxPublisher(Outbox outbox, DataSource dataSource) {
-        return new OutboxPublisher(outbox, dataSource);
+    OutboxPublisher outboxPublisher(Outbox outbox, DataSource dataSource, OutboxProperties properties) {
+        return new OutboxPublisher(outbox, dataSource, properties.lock());
+    }
+
+    /** Conditional because events also reach a parent context, whose listener would write them again. */
+    @Bean
+    @ConditionalOnMissingBean
+    static AggregateEventListener outboxAggregateEventListener(ObjectProvider<OutboxPublisher> publishers) {
+        return new AggregateEventListener(publishers);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -3,6 +3,7 @@ package io.outboxcdc.spring;
 import io.outboxcdc.client.inbox.RetryPolicy;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.Assert;
@@ -20,6 +21,7 @@ import java.util.Map;
  * @param maxRecordSize Largest event that may be published. Match the router's max.record.bytes.
  * @param sql Installation of the bundled SQL.
  * @param inbox Listeners that use the inbox.
+ * @param lock Which events lock their aggregate before they are inserted.
  */
 @ConfigurationProperties("outbox")
 public record OutboxProperties(
@@ -27,12 +29,37 @@ public record OutboxProperties(
         @DefaultValue("public.outbox") String table,
         @DefaultValue("1000000B") DataSize maxRecordSize,
         @DefaultValue Sql sql,
-        @DefaultValue Inbox inbox) {
+        @DefaultValue Inbox inbox,
+        @DefaultValue("typed") Lock lock) {
 
+    @ConstructorBinding
     public OutboxProperties {
         Assert.isTrue(
                 maxRecordSize.toBytes() > 0 && maxRecordSize.toBytes() <= Integer.MAX_VALUE,
                 "outbox.max-record-size must be positive and less than 2GB.");
+    }
+
+    /** Uses the default {@code lock}. */
+    public OutboxProperties(String name, String table, DataSize maxRecordSize, Sql sql, Inbox inbox) {
+        this(name, table, maxRecordSize, sql, inbox, Lock.TYPED);
+    }
+
+    /** Which events lock their aggregate until the transaction ends, so that replays keep their order. */
+    public enum Lock {
+        /** Those passed to {@link OutboxPublisher#publish(Object)} or raised as application events. */
+        TYPED,
+        /** All events. */
+        ALWAYS,
+        /** None, for applications that lock their aggregates themselves. */
+        NEVER
+    }
+
+    /** What happens to a message whose event type has no handler. */
+    public enum Unhandled {
+        /** It is claimed and counted. */
+        SKIP,
+        /** It is parked, and blocks its key until it is retried or discarded. */
+        PARK
     }
 
     /** What to install at startup. */
@@ -63,14 +90,26 @@ public record OutboxProperties(
      * @param metricsInterval How often stored messages are counted for the gauges.
      * @param retry Retries of failed messages.
      * @param retention Deletion of old claims.
+     * @param unhandled What happens to a message whose event type has no handler.
+     * @param dataSource Bean name of the inbox's data source. Defaults to that of the transaction manager, or the primary one.
+     * @param transactionManager Bean name of the inbox's transaction manager. Defaults to that of the data source, or the primary one.
      */
     public record Inbox(
             @DefaultValue("public.inbox") String table,
             @DefaultValue("15s") Duration metricsInterval,
             @DefaultValue Retry retry,
-            @DefaultValue Retention retention) {
+            @DefaultValue Retention retention,
+            @DefaultValue("skip") Unhandled unhandled,
+            @Nullable String dataSource,
+            @Nullable String transactionManager) {
+        @ConstructorBinding
         public Inbox {
             requirePositive("metrics-interval", metricsInterval);
+        }
+
+        /** Uses the primary data source, and skips event types that have no handler. */
+        public Inbox(String table, Duration metricsInterval, Retry retry, Retention retention) {
+            this(table, metricsInterval, retry, retention, Unhandled.SKIP, null, null);
         }
     }
 

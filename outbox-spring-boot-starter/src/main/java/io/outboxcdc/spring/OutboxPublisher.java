@@ -5,8 +5,10 @@ import io.outboxcdc.client.outbox.OutboxEvent;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.Assert;
+import org.springframework.util.function.SingletonSupplier;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import javax.sql.DataSource;
@@ -18,14 +20,46 @@ import javax.sql.DataSource;
 public class OutboxPublisher {
 
     private final Outbox outbox;
+    private final SingletonSupplier<Outbox> typedOutbox;
     private final DataSource dataSource;
     private final JdbcTemplate jdbc;
 
     /** For an additional outbox or data source. Its transaction manager must be a bean. */
     public OutboxPublisher(Outbox outbox, DataSource dataSource) {
-        this.outbox = outbox;
+        this(outbox, dataSource, OutboxProperties.Lock.TYPED);
+    }
+
+    /** Also chooses which events lock their aggregate. */
+    public OutboxPublisher(Outbox outbox, DataSource dataSource, OutboxProperties.Lock lock) {
+        this.outbox = lock == OutboxProperties.Lock.ALWAYS ? outbox.withAggregateLocks() : outbox;
+        // Lazy, because test doubles that extend this class pass no outbox.
+        this.typedOutbox =
+                SingletonSupplier.of(() -> lock == OutboxProperties.Lock.NEVER ? outbox : outbox.withAggregateLocks());
         this.dataSource = dataSource;
         this.jdbc = new JdbcTemplate(dataSource);
+    }
+
+    /**
+     * Publishes an {@link AggregateEvent} as JSON and returns its id. By default, it first {@linkplain #lock locks} the
+     * aggregate. Also throws as {@link #publish(OutboxEvent)} does.
+     *
+     * @throws IllegalArgumentException if the annotation or the aggregate id is missing
+     */
+    public UUID publish(Object event) {
+        return event instanceof OutboxEvent untyped ? publish(untyped) : publish(event, Map.of());
+    }
+
+    /** As {@link #publish(Object)}, with headers whose values are text, numbers or booleans. */
+    public UUID publish(Object event, Map<String, ?> headers) {
+        Assert.notNull(event, "The event is null.");
+        OutboxEvent described = EventDescriptor.of(event.getClass())
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "Cannot publish " + event.getClass().getName() + ": annotate it with @AggregateEvent."))
+                .toEvent(event);
+        for (Map.Entry<String, ?> header : headers.entrySet()) {
+            described = described.withHeader(header.getKey(), header.getValue());
+        }
+        return append(typedOutbox.obtain(), List.of(described)).get(0);
     }
 
     /**
@@ -55,8 +89,25 @@ public class OutboxPublisher {
 
     /** Publishes events in order, as one JDBC batch, and returns their ids. Throws as {@link #publish(OutboxEvent)} does. */
     public List<UUID> publishAll(List<OutboxEvent> events) {
+        return append(outbox, events);
+    }
+
+    /**
+     * Locks an aggregate until the transaction ends. Call it before loading the aggregate to serialize whole updates, and
+     * in sorted order to avoid deadlocks. Needs a transaction, as {@link #publish(OutboxEvent)} does.
+     */
+    public void lock(String aggregateType, Object aggregateId) {
+        Assert.notNull(aggregateId, "aggregateId is null.");
         TransactionTracker.requireWritable(dataSource);
-        ConnectionCallback<List<UUID>> append = connection -> outbox.append(connection, events);
+        jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+            outbox.lock(connection, aggregateType, aggregateId.toString());
+            return true;
+        });
+    }
+
+    private List<UUID> append(Outbox writer, List<OutboxEvent> events) {
+        TransactionTracker.requireWritable(dataSource);
+        ConnectionCallback<List<UUID>> append = connection -> writer.append(connection, events);
         return Objects.requireNonNull(jdbc.execute(append));
     }
 }

@@ -3,6 +3,7 @@ package io.outboxcdc.spring;
 import io.outboxcdc.client.inbox.InboxMessage;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
@@ -10,10 +11,13 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.log.LogAccessor;
 import org.springframework.kafka.core.ConsumerFactory;
-import org.springframework.util.Assert;
+import org.springframework.kafka.support.serializer.SerializationUtils;
 import org.springframework.util.ClassUtils;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +29,15 @@ final class RecordDecoder implements AutoCloseable {
     /** ErrorHandlingDeserializer returns null and adds a header with this prefix, which would pass for a tombstone. */
     private static final String FAILURE_HEADER = "springDeserializerException";
 
+    private static final LogAccessor LOG = new LogAccessor(RecordDecoder.class);
+
+    private final boolean payloadTypeDeclared;
     private final Deserializer<?> keys;
     private final Deserializer<?> values;
     private final List<Deserializer<?>> owned = new ArrayList<>();
 
-    RecordDecoder(ConsumerFactory<?, ?> consumers, Map<String, Object> config) {
+    RecordDecoder(ConsumerFactory<?, ?> consumers, Map<String, Object> config, boolean payloadTypeDeclared) {
+        this.payloadTypeDeclared = payloadTypeDeclared;
         this.keys = configured(consumers.getKeyDeserializer(), config, true);
         this.values = configured(consumers.getValueDeserializer(), config, false);
     }
@@ -58,10 +66,8 @@ final class RecordDecoder implements AutoCloseable {
         message.headers().stream()
                 .filter(header -> !header.name().startsWith(FAILURE_HEADER))
                 .forEach(header -> headers.add(header.name(), header.value()));
-        Object key = message.key() == null ? null : keys.deserialize(message.topic(), headers, message.key());
-        Object value = message.value() == null ? null : values.deserialize(message.topic(), headers, message.value());
-        headers.forEach(header -> Assert.isTrue(
-                !header.key().startsWith(FAILURE_HEADER), () -> "Cannot deserialize the record at " + message.place()));
+        Object key = message.key() == null ? null : deserialize(keys, message, headers, message.key());
+        Object value = message.value() == null ? null : value(message, headers, message.value());
         return new ConsumerRecord<>(
                 message.topic(),
                 message.partition(),
@@ -74,6 +80,35 @@ final class RecordDecoder implements AutoCloseable {
                 value,
                 headers,
                 Optional.empty());
+    }
+
+    private @Nullable Object value(InboxMessage message, Headers headers, byte[] bytes) {
+        try {
+            return deserialize(values, message, headers, bytes);
+        } catch (RuntimeException e) {
+            // Spring's JSON deserializers need a Java class name in a header. Events have none, but the listener names
+            // the class.
+            if (payloadTypeDeclared
+                    && NestedExceptionUtils.getMostSpecificCause(e) instanceof IllegalStateException cause
+                    && String.valueOf(cause.getMessage()).startsWith("No type information in headers")) {
+                return new String(bytes, StandardCharsets.UTF_8);
+            }
+            throw e;
+        }
+    }
+
+    private static @Nullable Object deserialize(
+            Deserializer<?> deserializer, InboxMessage message, Headers headers, byte[] bytes) {
+        Object result = deserializer.deserialize(message.topic(), headers, bytes);
+        for (Header header : headers.toArray()) {
+            if (header.key().startsWith(FAILURE_HEADER)) {
+                headers.remove(header.key());
+                throw new IllegalArgumentException(
+                        "Cannot deserialize the record at " + message.place(),
+                        SerializationUtils.byteArrayToDeserializationException(LOG, header));
+            }
+        }
+        return result;
     }
 
     private static int size(byte @Nullable [] bytes) {

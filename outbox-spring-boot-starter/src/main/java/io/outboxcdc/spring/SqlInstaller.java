@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 
@@ -23,10 +24,13 @@ final class SqlInstaller implements InitializingBean {
     private static final String LOCK = "hashtextextended('outbox installation', 0)";
 
     private final Supplier<DataSource> dataSource;
+    private final Supplier<Optional<DataSource>> inboxSource;
     private final OutboxProperties properties;
 
-    SqlInstaller(Supplier<DataSource> dataSource, OutboxProperties properties) {
+    SqlInstaller(
+            Supplier<DataSource> dataSource, Supplier<Optional<DataSource>> inboxSource, OutboxProperties properties) {
         this.dataSource = dataSource;
+        this.inboxSource = inboxSource;
         this.properties = properties;
     }
 
@@ -34,14 +38,26 @@ final class SqlInstaller implements InitializingBean {
     public void afterPropertiesSet() throws SQLException {
         switch (properties.sql().init()) {
             case NEVER -> {}
-            case ALWAYS -> apply(scripts());
-            case INBOX -> apply(scripts().only("70_inbox.sql"));
+            case ALWAYS -> installAll(scripts());
+            case INBOX -> installInbox(inboxSource.get().orElseGet(dataSource));
             case WITHOUT_SLOT -> {
                 LOG.warn(
                         "outbox.sql.init=without-slot creates no replication slot. The connector never sees events written without one.");
-                apply(scripts().withoutSlot());
+                installAll(scripts().withoutSlot());
             }
         }
+    }
+
+    private void installAll(SqlScripts scripts) throws SQLException {
+        Optional<DataSource> inbox = inboxSource.get();
+        apply(scripts, dataSource.get());
+        if (inbox.isPresent()) {
+            installInbox(inbox.get());
+        }
+    }
+
+    private void installInbox(DataSource target) throws SQLException {
+        apply(scripts().only("70_inbox.sql"), target);
     }
 
     private SqlScripts scripts() {
@@ -56,9 +72,9 @@ final class SqlInstaller implements InitializingBean {
         return scripts;
     }
 
-    private void apply(SqlScripts scripts) throws SQLException {
+    private void apply(SqlScripts scripts, DataSource target) throws SQLException {
         LOG.info("Applying the outbox SQL. Creating a replication slot waits for open write transactions to end.");
-        try (Connection connection = dataSource.get().getConnection();
+        try (Connection connection = target.getConnection();
                 Statement statement = connection.createStatement()) {
             boolean autoCommit = connection.getAutoCommit();
             connection.setAutoCommit(true);

@@ -16,10 +16,14 @@ final class TextHeaderMapper extends SimpleKafkaHeaderMapper {
         for (Header header : source) {
             byte[] bytes = header.value();
             if (bytes != null) {
-                String text = new String(bytes, StandardCharsets.UTF_8);
-                boolean isText = text.indexOf('\0') < 0 && Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8));
-                target.put(header.key(), isText ? text : bytes);
+                target.put(header.key(), decode(bytes));
             }
         }
+    }
+
+    /** Returns a String, or the bytes if they are not text. */
+    static Object decode(byte[] bytes) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        return text.indexOf('\0') < 0 && Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8)) ? text : bytes;
     }
 }

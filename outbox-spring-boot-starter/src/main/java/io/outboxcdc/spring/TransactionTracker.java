@@ -12,6 +12,7 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -39,10 +40,7 @@ final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
 
     /** Returns the connection of the current transaction on {@code dataSource}. */
     static Connection requireWritable(DataSource dataSource) {
-        DataSource key = dataSource instanceof TransactionAwareDataSourceProxy proxy
-                ? Objects.requireNonNull(proxy.getTargetDataSource())
-                : dataSource;
-        if (TransactionSynchronizationManager.getResource(key) instanceof ConnectionHolder holder) {
+        if (TransactionSynchronizationManager.getResource(resourceKey(dataSource)) instanceof ConnectionHolder holder) {
             State state = STATES.get(holder);
             if (state != null) {
                 return switch (state) {
@@ -53,13 +51,21 @@ final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
                     case COMPLETED ->
                         throw new IllegalTransactionStateException(
                                 "Cannot publish: the transaction has already completed. Publish from the @Transactional"
-                                        + " method or from a BEFORE_COMMIT listener.");
+                                        + " method or from a plain @EventListener.");
                 };
             }
         }
         throw new IllegalTransactionStateException(
                 "There is no transaction on the outbox's DataSource. Use"
                         + " @Transactional or TransactionTemplate, with a JDBC or JPA transaction manager bean for that DataSource.");
+    }
+
+    /** The key under which a transaction manager binds the connection of {@code dataSource}. */
+    static Object resourceKey(DataSource dataSource) {
+        return TransactionSynchronizationUtils.unwrapResourceIfNecessary(
+                dataSource instanceof TransactionAwareDataSourceProxy proxy
+                        ? Objects.requireNonNull(proxy.getTargetDataSource())
+                        : dataSource);
     }
 
     /** Boot adds listener beans only to the transaction manager that it creates itself. */

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -32,11 +32,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** A JPA listener on a real broker: no message is dropped, reordered within its key, or applied twice. */
+@ExtendWith(Broker.Shutdown.class)
 class InboxListenerIT {
 
     private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
 
-    private static EmbeddedKafkaKraftBroker broker;
     private static KafkaProducer<String, String> producer;
     private static ConfigurableApplicationContext context;
     private static JdbcTemplate database;
@@ -44,22 +44,9 @@ class InboxListenerIT {
 
     @BeforeAll
     static void start() {
-        broker = new EmbeddedKafkaKraftBroker(1, 1, "parcels", "returns", "scans");
-        broker.brokerProperties(Map.of(
-                "offsets.topic.num.partitions",
-                "1",
-                "transaction.state.log.num.partitions",
-                "1",
-                "transaction.state.log.replication.factor",
-                "1",
-                "transaction.state.log.min.isr",
-                "1",
-                "group.initial.rebalance.delay.ms",
-                "0"));
-        broker.setAdminTimeout(120);
-        broker.afterPropertiesSet();
+        String servers = Broker.with("parcels", "returns", "scans");
         producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", broker.getBrokersAsString(), "transactional.id", "test"),
+                Map.of("bootstrap.servers", servers, "transactional.id", "test"),
                 new StringSerializer(),
                 new StringSerializer());
         producer.initTransactions();
@@ -73,7 +60,7 @@ class InboxListenerIT {
                         "outbox.inbox.retry.max-attempts=2",
                         "outbox.inbox.metrics-interval=100ms",
                         "outbox.inbox.retention.interval=200ms",
-                        "spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
+                        "spring.kafka.bootstrap-servers=" + servers,
                         "spring.kafka.consumer.group-id=shipping",
                         "spring.kafka.consumer.fetch-max-wait=20ms",
                         "spring.kafka.consumer.heartbeat-interval=200ms")
@@ -86,7 +73,6 @@ class InboxListenerIT {
     static void stop() {
         context.close();
         producer.close();
-        broker.destroy();
     }
 
     @BeforeEach
@@ -181,7 +167,7 @@ class InboxListenerIT {
         send(List.of(record("scans", "1", "not a UUID"), record("scans", "2", code.toString())));
 
         awaitParcels("scanned " + code);
-        eventually(() -> assertThat(parkedErrors()).singleElement().asString().contains("scans-0@0"));
+        eventually(() -> assertThat(parkedErrors()).singleElement().asString().contains("scans-0@0", "Invalid UUID"));
     }
 
     @Test

@@ -7,7 +7,9 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,22 @@ class JdbcPublisherIT extends PublisherContract {
         assertThat(events.all()).extracting(WrittenEvent::id).isEqualTo(ids);
         assertThat(jdbc.queryForList("SELECT id FROM billing.events", UUID.class))
                 .containsAll(ids);
+    }
+
+    @Test
+    void aNestedRollbackDiscardsOnlyItsOwnEvent() {
+        TransactionTemplate nested = new TransactionTemplate(transaction.getTransactionManager());
+        nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+
+        transaction.executeWithoutResult(outer -> {
+            nested.executeWithoutResult(inner -> {
+                application.publishEvent(new Account.Renamed(1, "discarded"));
+                inner.setRollbackOnly();
+            });
+            application.publishEvent(new Account.Renamed(2, "kept"));
+        });
+
+        events.assertOne("Renamed").hasAggregate("account", 2).hasPayload("{id: 2, name: 'kept'}");
     }
 
     @Test

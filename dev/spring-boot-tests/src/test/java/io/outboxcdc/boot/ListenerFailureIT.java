@@ -1,0 +1,82 @@
+package io.outboxcdc.boot;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What a failure costs, and where it is reported, with the JDBC and the JPA transaction manager. */
+@Tag("full")
+class ListenerFailureIT extends ListenerFixture {
+
+    static class Failing extends Recording {
+        private final Set<String> seen = ConcurrentHashMap.newKeySet();
+
+        @KafkaListener(topics = TOPIC, containerFactory = INBOX)
+        void on(OrderPlaced event) {
+            String item = event.item();
+            effect(item);
+            if (item.equals("wrapped")) {
+                throw new IllegalStateException("secret", new IOException("secret cause"));
+            }
+            disconnectOnce(item, "in listener");
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean readOnly) {
+                    disconnectOnce(item, "in commit");
+                }
+
+                @Override
+                public void afterCommit() {
+                    if (item.equals("after commit")) {
+                        throw new ArithmeticException("secret");
+                    }
+                }
+            });
+        }
+
+        private void disconnectOnce(String item, String phase) {
+            if (item.equals(phase) && seen.add(item)) {
+                jdbc.execute("SELECT pg_terminate_backend(pg_backend_pid())");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Application.WITHOUT_JPA, "spring.autoconfigure.exclude="})
+    void neitherALostConnectionNorAnAfterCommitFailureIsAnAttempt(String manager, CapturedOutput log) {
+        start(Failing.class, manager, "outbox.inbox.retry.max-attempts=1");
+
+        List.of("in listener", "in commit", "after commit", "last").forEach(item -> place("k", item));
+
+        awaitEffects("in listener", "in commit", "after commit", "last");
+        assertThat(count("failures")).isZero();
+        eventually(() -> assertThat(count("handled")).isEqualTo(4));
+        assertThat(log).containsPattern("afterCommit.*ArithmeticException").doesNotContain("secret", "outboxctl inbox");
+    }
+
+    @Test
+    void causesAndFramesAreStoredAndMessagesAreNotLogged(CapturedOutput log) {
+        start(Failing.class, "outbox.inbox.retry.max-attempts=2");
+
+        place("k", "wrapped");
+
+        eventually(() -> assertThat(parked())
+                .singleElement()
+                .asString()
+                .containsSubsequence(
+                        "IllegalStateException", "Failing.on(", "Caused by: java.io.IOException: secret cause"));
+        assertThat(log).contains("java.io.IOException", "Failing.on(").doesNotContain("secret");
+    }
+}

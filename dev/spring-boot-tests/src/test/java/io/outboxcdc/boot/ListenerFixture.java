@@ -1,0 +1,128 @@
+package io.outboxcdc.boot;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.outboxcdc.spring.AggregateEvent;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.core.ThrowingRunnable;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** An application per test, with its own database and topic. Listeners record their effects in the table {@code effect}. */
+@ExtendWith({Broker.Shutdown.class, OutputCaptureExtension.class})
+abstract class ListenerFixture {
+
+    static final String INBOX = "inboxContainerFactory";
+    static final String TOPIC = "${topic}";
+
+    final String topic = UUID.randomUUID().toString();
+    final String url = Postgres.newDatabase();
+    final JdbcTemplate database = Postgres.jdbc(url);
+    ConfigurableApplicationContext context;
+    private KafkaProducer<String, String> producer;
+
+    @AggregateEvent
+    record OrderPlaced(String item) {}
+
+    @AggregateEvent(eventType = "order.cancelled")
+    record OrderCancelled(String reason) {}
+
+    record Unannotated(String item) {}
+
+    abstract static class Recording {
+        @Autowired
+        JdbcTemplate jdbc;
+
+        void effect(Object text) {
+            jdbc.update("INSERT INTO effect VALUES (?)", text.toString());
+        }
+    }
+
+    void start(Class<?> listener, String... properties) {
+        String servers = Broker.with(topic);
+        database.execute("CREATE TABLE effect (text text, seq serial)");
+        producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", servers), new StringSerializer(), new StringSerializer());
+        context = Application.on(
+                        url,
+                        Application.WITHOUT_JPA,
+                        "topic=" + topic,
+                        "outbox.sql.init=inbox",
+                        "outbox.inbox.retry.initial-delay=1ms",
+                        "spring.flyway.enabled=false",
+                        "spring.kafka.bootstrap-servers=" + servers,
+                        "spring.kafka.consumer.group-id=" + topic,
+                        "spring.kafka.consumer.fetch-max-wait=20ms")
+                .properties(properties)
+                .sources(listener)
+                .run();
+    }
+
+    @AfterEach
+    void stop() {
+        producer.close();
+        if (context != null) {
+            context.close();
+        }
+    }
+
+    UUID place(String key, String item) {
+        return send(key, "OrderPlaced", "{\"item\": \"" + item + "\"}");
+    }
+
+    void cancel(String key) {
+        send(key, "order.cancelled", "{\"reason\": \"late\"}");
+    }
+
+    UUID send(String key, @Nullable String eventType, @Nullable String value) {
+        UUID id = UUID.randomUUID();
+        var record = new ProducerRecord<>(topic, key, value);
+        record.headers().add("id", id.toString().getBytes(StandardCharsets.UTF_8));
+        record.headers().add("tenant", "1234".getBytes(StandardCharsets.UTF_8));
+        if (eventType != null) {
+            record.headers().add("eventType", eventType.getBytes(StandardCharsets.UTF_8));
+        }
+        assertThat(producer.send(record)).succeedsWithin(Program.PATIENCE);
+        return id;
+    }
+
+    void awaitEffects(String... effects) {
+        eventually(() -> assertThat(column("SELECT text FROM effect ORDER BY seq"))
+                .as("errors: %s", column("SELECT last_error FROM inbox_message"))
+                .containsExactly(effects));
+    }
+
+    List<String> parked() {
+        return column("SELECT last_error FROM inbox_message WHERE state = 'parked' ORDER BY seq");
+    }
+
+    List<String> column(String query) {
+        return database.queryForList(query, String.class);
+    }
+
+    double count(String name) {
+        return context.getBean(MeterRegistry.class)
+                .get("outbox.inbox." + name)
+                .functionCounter()
+                .count();
+    }
+
+    static void eventually(ThrowingRunnable assertion) {
+        await().atMost(Duration.ofSeconds(45)).untilAsserted(assertion);
+    }
+}

@@ -1,0 +1,128 @@
+package io.outboxcdc.boot;
+
+import io.outboxcdc.client.inbox.WaitingMessages;
+import io.outboxcdc.spring.AggregateEvent;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.kafka.annotation.KafkaHandler;
+import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.handler.annotation.Header;
+import org.springframework.transaction.annotation.Transactional;
+
+import java.sql.SQLException;
+import java.util.UUID;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** No event is read as another type. */
+@Tag("full")
+class TypedListenerIT extends ListenerFixture {
+
+    @AggregateEvent
+    sealed interface Payment {}
+
+    record Paid(int cents) implements Payment {}
+
+    record Refunded(int cents) implements Payment {}
+
+    @Transactional
+    @KafkaListener(topics = TOPIC, containerFactory = INBOX)
+    static class Handlers extends Recording {
+        @KafkaHandler
+        void on(@Header("tenant") int tenant, OrderPlaced event) {
+            effect(event.item() + " " + tenant);
+        }
+
+        @KafkaHandler
+        void on(Message<OrderCancelled> message) {
+            effect(message.getPayload().reason());
+        }
+
+        @KafkaHandler
+        void on(Payment event) {
+            effect(event);
+        }
+    }
+
+    static class WithDefault extends Handlers {
+        @KafkaHandler(isDefault = true)
+        void other(ConsumerRecord<String, String> record) {
+            effect("other " + record.value());
+        }
+    }
+
+    static class OneMethod extends Recording {
+        @KafkaListener(topics = TOPIC, containerFactory = INBOX)
+        void ship(OrderPlaced event) {
+            effect(event.item());
+        }
+    }
+
+    static class Untyped extends Recording {
+        @KafkaListener(topics = TOPIC, containerFactory = INBOX)
+        void ship(Unannotated event) {
+            effect("shipped " + event.item());
+        }
+    }
+
+    @Test
+    @Tag("smoke")
+    void dispatchesOnTheEventTypeAndCountsWhatItSkips() {
+        start(Handlers.class);
+
+        send("other", null, "{}");
+        place("k", "book");
+        send("k", "Unknown", "not JSON");
+        send("k", null, null);
+        send("k", "Paid", "{\"cents\": 5}");
+        cancel("k");
+        send("k", "Refunded", "{\"cents\": 5}");
+
+        awaitEffects("book 1234", "Paid[cents=5]", "late", "Refunded[cents=5]");
+        assertThat(count("skipped")).isEqualTo(2);
+        assertThat(parked()).singleElement().asString().contains("event.type.header");
+    }
+
+    @Test
+    void parksAnUnhandledTypeOnRequestAndHoldsItsKey() throws SQLException {
+        start(OneMethod.class, "outbox.inbox.unhandled=park");
+
+        UUID cancellation = send("a", "order.cancelled", "{}");
+        place("a", "held");
+        place("b", "free");
+
+        awaitEffects("free");
+        assertThat(parked()).singleElement().asString().contains("order.cancelled", "OrderPlaced");
+        WaitingMessages.of(database.getDataSource(), topic).discard(cancellation.toString());
+        awaitEffects("free", "held");
+    }
+
+    @Test
+    void aDefaultHandlerReceivesOnlyTheOtherTypes() {
+        start(WithDefault.class);
+
+        send("k", "Unknown", "1");
+        cancel("k");
+        send("k", null, "2");
+
+        awaitEffects("other 1", "late", "other 2");
+    }
+
+    @Test
+    void anUnannotatedPayloadStillReceivesEveryTypeWithOneWarning(CapturedOutput log) {
+        start(Untyped.class);
+
+        place("k", "book");
+        place("k", "pen");
+        awaitEffects("shipped book", "shipped pen");
+        assertThat(log).doesNotContain("@AggregateEvent");
+        cancel("k");
+        cancel("k");
+
+        awaitEffects("shipped book", "shipped pen", "shipped null", "shipped null");
+        assertThat(log).containsOnlyOnce("@AggregateEvent").contains("Untyped.ship", "order.cancelled");
+    }
+}

@@ -1,0 +1,121 @@
+package io.outboxcdc.spring;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.SynthesizingMethodParameter;
+import org.springframework.kafka.config.KafkaListenerEndpoint;
+import org.springframework.kafka.config.MethodKafkaListenerEndpoint;
+import org.springframework.kafka.config.MultiMethodKafkaListenerEndpoint;
+import org.springframework.kafka.listener.adapter.ConsumerRecordMetadata;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.MessageHeaders;
+import org.springframework.messaging.handler.annotation.Header;
+import org.springframework.messaging.handler.annotation.Headers;
+import org.springframework.messaging.support.MessageHeaderAccessor;
+import org.springframework.util.ClassUtils;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The signature of a {@code @KafkaListener} or {@code @KafkaHandler} method. */
+record ListenerMethod(Object bean, Method method, boolean isDefault) {
+
+    static List<ListenerMethod> of(KafkaListenerEndpoint endpoint) {
+        if (endpoint instanceof MultiMethodKafkaListenerEndpoint<?, ?> multiple) {
+            return multiple.getMethods().stream()
+                    .map(method ->
+                            new ListenerMethod(multiple.getBean(), method, method.equals(multiple.getDefaultMethod())))
+                    .toList();
+        }
+        return endpoint instanceof MethodKafkaListenerEndpoint<?, ?> single
+                ? List.of(new ListenerMethod(single.getBean(), single.getMethod(), false))
+                : List.of();
+    }
+
+    Class<?> beanClass() {
+        return AopUtils.getTargetClass(bean);
+    }
+
+    /** The type to which the record's value is converted, or {@code NONE}. */
+    ResolvableType payload() {
+        return parameters()
+                .filter(each ->
+                        !each.hasParameterAnnotation(Header.class) && !each.hasParameterAnnotation(Headers.class))
+                .map(ResolvableType::forMethodParameter)
+                .map(type -> type.toClass() == Message.class ? type.getGeneric() : type)
+                .filter(type -> Stream.of(
+                                ConsumerRecord.class,
+                                ConsumerRecordMetadata.class,
+                                MessageHeaders.class,
+                                MessageHeaderAccessor.class)
+                        .noneMatch(metadata -> metadata.isAssignableFrom(type.toClass())))
+                .filter(type -> type.toClass() != Object.class)
+                .findFirst()
+                .orElse(ResolvableType.NONE);
+    }
+
+    /** Whether the payload is an {@link AggregateEvent}, or a sealed type that permits one. */
+    boolean isTyped() {
+        return payloadClasses().anyMatch(type -> EventDescriptor.of(type).isPresent());
+    }
+
+    Stream<Class<?>> payloadClasses() {
+        return expand(payload().toClass()).distinct();
+    }
+
+    /** One of the payload classes, with the type arguments that the parameter declares for it. */
+    Type genericType(Class<?> type) {
+        ResolvableType declared = payload();
+        return declared.toClass() == type && declared.hasGenerics() ? declared.getType() : type;
+    }
+
+    private static Stream<Class<?>> expand(Class<?> type) {
+        if (!type.isSealed()) {
+            return Stream.of(type);
+        }
+        Stream<Class<?>> permitted = Stream.of(type.getPermittedSubclasses()).flatMap(ListenerMethod::expand);
+        return Modifier.isAbstract(type.getModifiers()) ? permitted : Stream.concat(Stream.of(type), permitted);
+    }
+
+    /** Whether every event type would be read as one class of the application, without the method noticing. */
+    boolean assumesOneEventType() {
+        Class<?> type = payload().toClass();
+        return !Modifier.isAbstract(type.getModifiers())
+                && !type.getName().startsWith("java.")
+                && !headers().containsKey(EventTypeRouter.HEADER);
+    }
+
+    /** The types of the {@code @Header} parameters, by header name. */
+    Map<String, Class<?>> headers() {
+        Map<String, Class<?>> types = new HashMap<>();
+        parameters().forEach(parameter -> {
+            Header header = parameter.getParameterAnnotation(Header.class);
+            if (header != null) {
+                parameter.initParameterNameDiscovery(new DefaultParameterNameDiscoverer());
+                types.put(
+                        header.name().isEmpty() ? String.valueOf(parameter.getParameterName()) : header.name(),
+                        parameter.nestedIfOptional().getNestedParameterType());
+            }
+        });
+        return types;
+    }
+
+    private Stream<MethodParameter> parameters() {
+        return IntStream.range(0, method.getParameterCount())
+                .mapToObj(index -> new SynthesizingMethodParameter(method, index).withContainingClass(beanClass()));
+    }
+
+    @Override
+    public String toString() {
+        return ClassUtils.getQualifiedMethodName(method);
+    }
+}

@@ -1,0 +1,19 @@
+package io.outboxcdc.spring;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/** Passes a deserialized record to the application. */
+@FunctionalInterface
+interface RecordHandler {
+
+    /** The message is claimed in each case. */
+    enum Outcome {
+        HANDLED,
+        /** No method handles its event type. */
+        SKIPPED,
+        /** A filter or an interceptor discarded it. */
+        FILTERED
+    }
+
+    Outcome handle(ConsumerRecord<Object, Object> record);
+}

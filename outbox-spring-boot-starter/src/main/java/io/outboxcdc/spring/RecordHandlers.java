@@ -1,0 +1,122 @@
+package io.outboxcdc.spring;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.kafka.config.KafkaListenerEndpoint;
+import org.springframework.kafka.listener.AcknowledgingConsumerAwareMessageListener;
+import org.springframework.kafka.listener.RecordInterceptor;
+import org.springframework.kafka.listener.adapter.FilteringMessageListenerAdapter;
+import org.springframework.kafka.listener.adapter.HandlerAdapter;
+import org.springframework.kafka.listener.adapter.MessagingMessageListenerAdapter;
+import org.springframework.kafka.listener.adapter.RecordFilterStrategy;
+import org.springframework.kafka.listener.adapter.RecordMessagingMessageListenerAdapter;
+import org.springframework.kafka.support.converter.RecordMessageConverter;
+import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
+
+import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Builds the steps that every attempt takes: interceptor, filter, dispatch on the event type, conversion and method. */
+record RecordHandlers(
+        RecordMessageConverter converter,
+        Supplier<Optional<RecordInterceptor<Object, Object>>> interceptor,
+        Supplier<Optional<RecordFilterStrategy<Object, Object>>> filter,
+        OutboxProperties.Unhandled unhandled) {
+
+    /** {@code listener} is the adapter that Spring created for the endpoint. */
+    @SuppressWarnings("unchecked") // Every record listener that an endpoint creates has these types.
+    RecordHandler create(KafkaListenerEndpoint endpoint, Object listener, String group) {
+        Object adapter = listener;
+        RecordFilterStrategy<Object, Object> strategy = filter.get().orElse(null);
+        if (listener instanceof FilteringMessageListenerAdapter<?, ?> filtering) {
+            // As in Spring, the listener's own filter replaces the bean.
+            strategy = (RecordFilterStrategy<Object, Object>) field(filtering, "recordFilterStrategy");
+            adapter = filtering.getDelegate();
+        }
+        List<ListenerMethod> methods = ListenerMethod.of(endpoint);
+        RecordMessageConverter configured = adapter instanceof MessagingMessageListenerAdapter
+                ? (RecordMessageConverter) field(adapter, "messageConverter")
+                : converter;
+        RecordHandler handler = methods.stream().anyMatch(ListenerMethod::isTyped)
+                ? typed(endpoint, methods, configured)
+                : untyped((AcknowledgingConsumerAwareMessageListener<Object, Object>) adapter, methods, configured);
+        RecordHandler filtered = strategy == null ? handler : filtering(strategy, handler);
+        return interceptor
+                .get()
+                .<RecordHandler>map(bean -> new InterceptingHandler(bean, filtered, group))
+                .orElse(filtered);
+    }
+
+    private static RecordHandler filtering(RecordFilterStrategy<Object, Object> strategy, RecordHandler handler) {
+        return record -> strategy.filter(record) ? RecordHandler.Outcome.FILTERED : handler.handle(record);
+    }
+
+    private static RecordHandler untyped(
+            AcknowledgingConsumerAwareMessageListener<Object, Object> adapter,
+            List<ListenerMethod> methods,
+            RecordMessageConverter converter) {
+        RecordHandler handler = calling(adapter, methods, converter);
+        return methods.size() == 1 && methods.get(0).assumesOneEventType()
+                ? EventTypeRouter.warningOfMixedTypes(methods.get(0), handler)
+                : handler;
+    }
+
+    private RecordHandler typed(
+            KafkaListenerEndpoint endpoint, List<ListenerMethod> methods, RecordMessageConverter converter) {
+        Map<String, RecordHandler> routes = new HashMap<>();
+        RecordHandler fallback = null;
+        for (ListenerMethod method : methods) {
+            if (method.isDefault()) {
+                fallback = calling(adapter(endpoint, method, null), List.of(method), converter);
+            } else {
+                method.payloadClasses()
+                        .forEach(type -> routes.put(
+                                EventDescriptor.of(type).orElseThrow().eventType(),
+                                calling(
+                                        adapter(endpoint, method, method.genericType(type)),
+                                        List.of(method),
+                                        converter)));
+            }
+        }
+        return new EventTypeRouter(methods.get(0).beanClass().getName(), routes, fallback, unhandled);
+    }
+
+    /** Calls one method with the application's argument resolvers and validator. */
+    private static RecordMessagingMessageListenerAdapter<Object, Object> adapter(
+            KafkaListenerEndpoint endpoint, ListenerMethod method, @Nullable Type payload) {
+        var adapter = new RecordMessagingMessageListenerAdapter<Object, Object>(method.bean(), method.method()) {
+            @Override
+            protected Type getType() {
+                return payload == null ? super.getType() : payload;
+            }
+        };
+        var factory = (MessageHandlerMethodFactory) field(endpoint, "messageHandlerMethodFactory");
+        adapter.setHandlerMethod(
+                new HandlerAdapter(factory.createInvocableHandlerMethod(method.bean(), method.method())));
+        return adapter;
+    }
+
+    private static RecordHandler calling(
+            AcknowledgingConsumerAwareMessageListener<Object, Object> adapter,
+            List<ListenerMethod> methods,
+            RecordMessageConverter converter) {
+        HiddenObservations.installOn(adapter);
+        if (adapter instanceof MessagingMessageListenerAdapter<?, ?> messaging) {
+            messaging.setMessageConverter(EventHeaders.decorate(converter, methods));
+        }
+        return record -> {
+            adapter.onMessage(record, null, null);
+            return RecordHandler.Outcome.HANDLED;
+        };
+    }
+
+    /** Spring's getters for these are protected. */
+    private static Object field(Object owner, String name) {
+        return Objects.requireNonNull(new DirectFieldAccessor(owner).getPropertyValue(name), name);
+    }
+}
