@@ -13,7 +13,7 @@
   <version>1.0.0</version>
   <artifactId>spring-boot-orders</artifactId>
   <name>Orders example</name>
-  <description>An order service publishes through the outbox, and a shipping listener consumes through the inbox.</description>
+  <description>A saga over the outbox and inbox: place an order, reserve stock, and release it on cancellation.</description>
 
   <properties>
     <outbox.version>0.1.0-SNAPSHOT</outbox.version>

@@ -3,6 +3,7 @@ package com.example.orders;
 import org.springframework.http.HttpStatus;
 import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
@@ -17,11 +18,11 @@ class OrderController {
     record NewOrder(String item, int quantity) {}
 
     private final OrderService orders;
-    private final Shipping shipping;
+    private final Warehouse warehouse;
 
-    OrderController(OrderService orders, Shipping shipping) {
+    OrderController(OrderService orders, Warehouse warehouse) {
         this.orders = orders;
-        this.shipping = shipping;
+        this.warehouse = warehouse;
     }
 
     @PostMapping("/orders")
@@ -34,8 +35,21 @@ class OrderController {
         return orders.place(order.item(), order.quantity());
     }
 
-    @GetMapping("/shipments")
-    List<Shipping.Shipment> shipments() {
-        return shipping.latest();
+    @PostMapping("/orders/{id}/cancel")
+    @ResponseStatus(HttpStatus.NO_CONTENT)
+    void cancel(@PathVariable long id) {
+        if (!orders.cancel(id, "requested by the customer")) {
+            throw new ResponseStatusException(HttpStatus.NOT_FOUND, "There is no open order " + id + ".");
+        }
+    }
+
+    @GetMapping("/orders")
+    List<OrderService.Order> orders() {
+        return orders.latest();
+    }
+
+    @GetMapping("/stock")
+    List<Warehouse.Stock> stock() {
+        return warehouse.stock();
     }
 }

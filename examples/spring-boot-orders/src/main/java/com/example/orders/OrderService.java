@@ -7,8 +7,12 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
+import java.util.List;
+
 @Service
 class OrderService {
+
+    record Order(long id, String item, int quantity, String status) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderService.class);
 
@@ -28,8 +32,34 @@ class OrderService {
                 .query(Long.class)
                 .single();
         OrderPlaced placed = new OrderPlaced(id, item, quantity);
-        outbox.publish("purchase", id, "OrderPlaced", placed);
+        outbox.publish(placed);
         LOG.info("Placing order {}", id);
         return placed;
+    }
+
+    /** Returns false if the order does not exist or is already cancelled. */
+    @Transactional
+    public boolean cancel(long id, String reason) {
+        int updated = jdbc.sql("UPDATE orders.purchase SET status = 'CANCELLED' WHERE id = ? AND status <> 'CANCELLED'")
+                .param(id)
+                .update();
+        if (updated > 0) {
+            outbox.publish(new OrderCancelled(id, reason));
+        }
+        return updated > 0;
+    }
+
+    /** An order that was cancelled in the meantime stays cancelled. */
+    @Transactional
+    public void confirm(long id) {
+        jdbc.sql("UPDATE orders.purchase SET status = 'CONFIRMED' WHERE id = ? AND status = 'PLACED'")
+                .param(id)
+                .update();
+    }
+
+    List<Order> latest() {
+        return jdbc.sql("SELECT id, item, quantity, status FROM orders.purchase ORDER BY id DESC LIMIT 100")
+                .query(Order.class)
+                .list();
     }
 }

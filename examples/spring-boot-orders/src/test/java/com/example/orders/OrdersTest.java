@@ -8,6 +8,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import java.io.IOException;
@@ -54,9 +55,36 @@ class OrdersTest {
     }
 
     @Test
-    void aPlacedOrderIsShipped(@Autowired Shipping shipping) {
-        shipping.ship(new OrderPlaced(7, "pen", 3));
+    @Transactional
+    void cancellingReleasesTheReservation(@Autowired Warehouse warehouse) {
+        warehouse.on(new OrderPlaced(7, "pen", 3));
+        events.assertOne("StockReserved").hasAggregate("reservation", 7);
+        assertThat(warehouse.stock()).contains(new Warehouse.Stock("pen", 7));
 
-        assertThat(shipping.latest()).containsExactly(new Shipping.Shipment(7, "pen", 3));
+        warehouse.on(new OrderCancelled(7, "too late"));
+
+        assertThat(warehouse.stock()).contains(new Warehouse.Stock("pen", 10));
+    }
+
+    @Test
+    @Transactional
+    void anOrderBeyondTheStockIsCancelled(@Autowired Warehouse warehouse, @Autowired OrderSaga saga) {
+        OrderPlaced order = orders.place("pen", 11);
+
+        warehouse.on(order);
+        events.assertOne("StockUnavailable");
+        saga.on(new StockUnavailable(order.orderId()));
+
+        events.assertOne("OrderCancelled").hasPayloadContaining("{reason: 'out of stock'}");
+    }
+
+    @Test
+    void aLateReservationDoesNotConfirmACancelledOrder(@Autowired OrderSaga saga) {
+        long id = orders.place("pen", 1).orderId();
+        orders.cancel(id, "too late");
+
+        saga.on(new StockReserved(id));
+
+        assertThat(orders.latest()).contains(new OrderService.Order(id, "pen", 1, "CANCELLED"));
     }
 }

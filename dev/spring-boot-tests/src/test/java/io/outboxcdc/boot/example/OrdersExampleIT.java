@@ -1,5 +1,6 @@
 package io.outboxcdc.boot.example;
 
+import com.jayway.jsonpath.JsonPath;
 import io.outboxcdc.boot.Program;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -29,12 +30,13 @@ import static org.awaitility.Awaitility.await;
 class OrdersExampleIT {
 
     private static final Path HOME = Path.of("../..").toAbsolutePath().normalize();
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     /** Blocks the listener between its effect and its commit while the test holds the lock. */
     private static final String GATE = """
             CREATE FUNCTION orders.gate() RETURNS trigger LANGUAGE plpgsql
                 AS 'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END';
-            CREATE TRIGGER gate AFTER INSERT ON orders.shipment
+            CREATE TRIGGER gate AFTER INSERT ON orders.reservation
                 FOR EACH ROW WHEN (NEW.order_id = 2) EXECUTE FUNCTION orders.gate();
             SELECT pg_advisory_lock(1)""";
 
@@ -47,8 +49,22 @@ class OrdersExampleIT {
             FileSystemUtils.copyRecursively(
                     HOME.resolve("examples/spring-boot-orders").resolve(part), copy.resolve(part));
         }
+        verify(copy);
+    }
+
+    @Test
+    void theReleasedExamplePassesItsTestsUnchanged(@TempDir Path folder) throws Exception {
+        String extract = "git -C \"$0\" archive baea5e3:examples/spring-boot-orders | tar -x";
+        try (Program git = Program.start(folder, Map.of(), "bash", "-o", "pipefail", "-c", extract, HOME.toString())) {
+            git.assertSucceeds();
+        }
+
+        verify(folder);
+    }
+
+    private static void verify(Path project) throws Exception {
         try (Program maven = Program.start(
-                copy,
+                project,
                 Map.of(),
                 System.getProperty("maven.home") + "/bin/mvn",
                 "-B",
@@ -61,7 +77,7 @@ class OrdersExampleIT {
     }
 
     @Test
-    void keepsTheTraceAndShipsEachOrderOnceAcrossAKill() throws Exception {
+    void keepsTheTraceAndReservesEachOrderOnceAcrossAKill() throws Exception {
         try (Program pipeline =
                 Program.start(copy, Map.of(), HOME.resolve("outboxctl").toString(), "up")) {
             String url = pipeline.awaitOutput("JDBC_URL='(.*)'");
@@ -77,23 +93,24 @@ class OrdersExampleIT {
                     Statement statement = gate.createStatement()) {
                 String port = first.awaitOutput("Tomcat started on port (\\d+) ");
                 statement.execute(GATE);
-                order(port, 1);
-                assertShippedInItsTrace(first, 1);
-                order(port, 2);
-                order(port, 3);
+                order(port, 1, 2);
+                assertReservedInItsTrace(first, 1);
+                order(port, 2, 2);
+                order(port, 3, 2);
                 await().atMost(Program.PATIENCE)
                         .until(() -> !database.queryForList(
                                         "SELECT 1 FROM pg_locks WHERE locktype = 'advisory' AND objid = 1 AND NOT granted")
                                 .isEmpty());
                 first.process().destroyForcibly().waitFor();
             }
-            assertThat(shipped(database)).contains(1).doesNotContain(2);
+            assertThat(reserved(database)).contains(1).doesNotContain(2);
 
             try (Program second = application(environment)) {
-                assertShippedInItsTrace(second, 2);
-                await().atMost(Program.PATIENCE).until(() -> shipped(database).containsAll(List.of(2, 3)));
+                assertReservedInItsTrace(second, 2);
+                await().atMost(Program.PATIENCE).until(() -> reserved(database).containsAll(List.of(2, 3)));
+                assertThat(reserved(database)).containsExactlyInAnyOrder(1, 2, 3);
+                assertSagaCompletes(second.awaitOutput("Tomcat started on port (\\d+) "));
             }
-            assertThat(shipped(database)).containsExactlyInAnyOrder(1, 2, 3);
         }
     }
 
@@ -109,25 +126,46 @@ class OrdersExampleIT {
                 "--spring.kafka.consumer.properties.group.instance.id=only");
     }
 
-    private static void order(String port, int number) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/orders"))
-                .header("Content-Type", "application/json")
-                .header("traceparent", "00-" + traceId(number) + "-00f067aa0ba902b7-01")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"item\": \"book\", \"quantity\": 2}"))
-                .build();
-        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
+    private static void assertSagaCompletes(String port) throws Exception {
+        order(port, 4, 100);
+        send(request(port, "/orders/1/cancel").POST(HttpRequest.BodyPublishers.noBody()), 204);
+
+        await().atMost(Program.PATIENCE).untilAsserted(() -> {
+            assertThat(JsonPath.<List<String>>read(send(request(port, "/orders"), 200), "$[*].status"))
+                    .containsExactly("CANCELLED", "CONFIRMED", "CONFIRMED", "CANCELLED");
+            assertThat(send(request(port, "/stock"), 200)).contains("{\"item\":\"book\",\"available\":6}");
+        });
     }
 
-    private static void assertShippedInItsTrace(Program application, int number) throws IOException {
-        assertThat(application.awaitOutput("(?m)^(.*)Shipping order " + number)).contains(traceId(number));
+    private static void order(String port, int number, int quantity) throws Exception {
+        send(
+                request(port, "/orders")
+                        .header("Content-Type", "application/json")
+                        .header("traceparent", "00-" + traceId(number) + "-00f067aa0ba902b7-01")
+                        .POST(HttpRequest.BodyPublishers.ofString(
+                                "{\"item\": \"book\", \"quantity\": " + quantity + "}")),
+                201);
+    }
+
+    private static HttpRequest.Builder request(String port, String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
+    }
+
+    private static String send(HttpRequest.Builder request, int status) throws Exception {
+        HttpResponse<String> response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+        return response.body();
+    }
+
+    private static void assertReservedInItsTrace(Program application, int number) throws IOException {
+        assertThat(application.awaitOutput("(?m)^(.*)Reserved order " + number)).contains(traceId(number));
     }
 
     private static String traceId(int number) {
         return "4bf92f3577b34da6a3ce929d0e0e473" + number;
     }
 
-    private static List<Integer> shipped(JdbcTemplate database) {
-        return database.queryForList("SELECT order_id FROM orders.shipment", Integer.class);
+    private static List<Integer> reserved(JdbcTemplate database) {
+        return database.queryForList("SELECT order_id FROM orders.reservation", Integer.class);
     }
 }

@@ -1,0 +1,6 @@
+package com.example.orders;
+
+import io.outboxcdc.spring.AggregateEvent;
+
+@AggregateEvent(aggregateType = "reservation", aggregateId = "orderId")
+record StockReserved(long orderId) {}
