@@ -9,11 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/**
- * What a {@link ReadOnlyServer} answers.
- *
- * @param status of HTTP
- */
+/** An HTTP response of a {@link ReadOnlyServer}. */
 public record Answer(int status, String contentType, String body) {
 
     private static final ExpositionFormats FORMATS = ExpositionFormats.init();
@@ -21,35 +17,35 @@ public record Answer(int status, String contentType, String body) {
     private static final int NOT_FOUND = 404;
     private static final int UNAVAILABLE = 503;
 
-    /** There is such a page. */
+    /** A 200 response. */
     public static Answer ok(String contentType, String body) {
         return new Answer(OK, contentType, body);
     }
 
     /**
-     * For {@code /health/live} and {@code /health/ready}.
+     * The response of a liveness or readiness probe.
      *
-     * @param state  what is asked for: live, ready
-     * @param whyNot empty when it is; else the answer is 503 with this
+     * @param state  the body if healthy, such as {@code ready}
+     * @param whyNot empty if healthy; otherwise the body of a 503 response
      */
     public static Answer health(String state, String whyNot) {
         return whyNot.isEmpty() ? text(OK, state + "\n") : text(UNAVAILABLE, whyNot + "\n");
     }
 
-    /** There is such a page, and nothing true on it yet. */
+    /** A 503 response, for a page whose data is not available yet. */
     public static Answer unavailable(String contentType, String body) {
         return new Answer(UNAVAILABLE, contentType, body);
     }
 
-    /** There is no such page. */
+    /** A 404 response. */
     public static Answer notFound() {
         return text(NOT_FOUND, "Not found.\n");
     }
 
     /**
-     * Metrics in the format that was asked for, that of Prometheus or OpenMetrics.
+     * Encodes metrics in the Prometheus or OpenMetrics format.
      *
-     * @param accept the header of the request
+     * @param accept the request's {@code Accept} header
      */
     public static Answer metrics(MetricSnapshots snapshots, @Nullable String accept) {
         ExpositionFormatWriter writer = FORMATS.findWriter(accept);

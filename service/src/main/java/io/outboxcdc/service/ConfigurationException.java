@@ -2,13 +2,13 @@ package io.outboxcdc.service;
 
 import java.util.List;
 
-/** A configuration, or what it points to, that cannot be used, with everything that is wrong with it. */
+/** A configuration, or a resource that it names, cannot be used. */
 public final class ConfigurationException extends Exception {
 
     private static final long serialVersionUID = 1;
 
     /**
-     * All of it.
+     * Creates an exception whose message lists every problem.
      *
      * @param what the file or the database
      */

@@ -19,8 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The entries of a properties file, with {@code ${env:NAME}} replaced by that variable of the environment. Gathers what is wrong
- * with them, so that all is said at once. Not thread-safe.
+ * The entries of a properties file, with {@code ${env:NAME}} replaced by the environment variable. Collects validation
+ * errors so that they are reported together. Not thread-safe.
  */
 public final class ConfigurationFile {
 
@@ -43,8 +43,8 @@ public final class ConfigurationFile {
     /**
      * Reads a file.
      *
-     * @param environment where {@code ${env:NAME}} is looked up; a variable that is not there is a problem
-     * @throws ConfigurationException when it cannot be read, or is no properties file
+     * @param environment where {@code ${env:NAME}} is looked up; an unset variable is recorded as an error
+     * @throws ConfigurationException if the file is unreadable or malformed
      */
     public static ConfigurationFile read(Path file, Map<String, String> environment) throws ConfigurationException {
         OnceEach found = new OnceEach();
@@ -81,14 +81,14 @@ public final class ConfigurationFile {
         }
     }
 
-    /** As {@link #read}, of entries that were read before. */
+    /** Like {@link #read}, for entries that are already in memory. */
     public static ConfigurationFile of(String name, Map<String, String> raw, Map<String, String> environment) {
         ConfigurationFile file = new ConfigurationFile(name, raw, environment);
         raw.forEach((key, value) -> file.entries.put(key, file.resolve(key, value.strip(), environment)));
         return file;
     }
 
-    /** All entries; the order is that of their keys. */
+    /** All entries, sorted by key. */
     public Map<String, String> entries() {
         return Collections.unmodifiableMap(entries);
     }
@@ -118,7 +118,7 @@ public final class ConfigurationFile {
         return raw.getOrDefault(key, "").strip().equals(entries.get(key));
     }
 
-    /** The entries whose keys begin with a prefix, without it. */
+    /** The entries whose keys start with a prefix, with the prefix removed. */
     public Map<String, String> under(String prefix) {
         Map<String, String> found = new HashMap<>();
         entries.forEach((key, value) -> {
@@ -129,12 +129,12 @@ public final class ConfigurationFile {
         return found;
     }
 
-    /** Something is wrong with an entry: its key, what was found, what it has to be. No secret. */
+    /** Records an error. The text should give the key, the value and the accepted form, but no secret. */
     public void problem(String what) {
         problems.add(what);
     }
 
-    /** An entry that is no option, and the known key that was meant by it. */
+    /** Records an unknown option and suggests the closest known one. */
     public void unknown(String key, Collection<String> known) {
         problem(key + " is not a known option"
                 + NearestName.of(key, known)
@@ -143,9 +143,9 @@ public final class ConfigurationFile {
     }
 
     /**
-     * To be called when all was read.
+     * Completes validation. Call it after reading all options.
      *
-     * @throws ConfigurationException when there was any problem; it names them all
+     * @throws ConfigurationException with all recorded errors, if there are any
      */
     public void throwIfWrong() throws ConfigurationException {
         if (!problems.isEmpty()) {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** What PostgreSQL's JDBC driver writes to the error stream by itself. Thread-safe. */
+/** Controls the PostgreSQL JDBC driver's own logging. Thread-safe. */
 public final class DriverLog {
 
     /** Kept here, since a logger that nobody refers to is collected, and its level with it. */
@@ -13,7 +13,7 @@ public final class DriverLog {
 
     private DriverLog() {}
 
-    /** For the whole process: the driver's warnings of a mistyped URL quote it, with a password that is in it. */
+    /** Suppresses the driver's warnings about malformed URLs in this JVM, because they can include a password. */
     public static void withholdUrls() {
         URL_PARSERS.forEach(logger -> logger.setLevel(Level.SEVERE));
     }

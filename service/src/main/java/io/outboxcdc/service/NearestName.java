@@ -6,12 +6,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds what was meant by a misspelt name. */
+/** Suggests a correction for a misspelled name. */
 public final class NearestName {
 
     private NearestName() {}
 
-    /** The known name with the fewest letters to change, unless that is more than a third of the name. */
+    /** The known name with the smallest edit distance, unless more than a third of it differs. */
     public static Optional<String> of(String name, Collection<String> known) {
         LevenshteinDistance distance = LevenshteinDistance.getDefaultInstance();
         return known.stream()

@@ -15,23 +15,23 @@ public final class Program {
     private Program() {}
 
     /**
-     * What runs.
+     * A started program.
      *
-     * @param greeting printed when it does, with the place to look at
-     * @param end      called when the program is stopped
+     * @param greeting printed after startup; includes the program's URL
+     * @param end      called at JVM shutdown
      */
     public record Running(String greeting, Runnable end) {}
 
-    /** How it is started. */
+    /** Starts a program from its configuration. */
     @FunctionalInterface
     public interface Start {
 
-        /** What an exception says is printed without a trace: what failed, and what to do. */
+        /** The message of a checked exception is printed without a stack trace, so it must state the cause and the fix. */
         Running from(ConfigurationFile configuration) throws ConfigurationException, IOException, SQLException;
     }
 
     /**
-     * Ends the JVM with 2 when the arguments are wrong, and with 1 when it cannot start.
+     * Runs the program. Exits with code 2 for invalid arguments, and with 1 if startup fails.
      *
      * @param program the name of the installed command
      */

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Answers GET and HEAD, and nothing that changes anything. */
+/** An HTTP server that accepts only GET and HEAD requests. */
 public final class ReadOnlyServer implements AutoCloseable {
 
     /** Read by the JDK's server when its first one is made: seconds after which a request that does not end is given up. */
@@ -30,16 +30,16 @@ public final class ReadOnlyServer implements AutoCloseable {
     private final ExecutorService threads;
     private final Site site;
 
-    /** What there is to see. Asked by several threads at once. */
+    /** Handles requests. Implementations must be thread-safe. */
     @FunctionalInterface
     public interface Site {
 
         /**
-         * The answer to a request.
+         * Returns the response to a request.
          *
-         * @param path   of the URL
-         * @param accept the header of this name
-         * @throws IOException when a page cannot be read; the client then gets no answer
+         * @param path   the request's path
+         * @param accept the request's {@code Accept} header
+         * @throws IOException when a page cannot be read; the client then gets no response
          */
         Answer at(String path, @Nullable String accept) throws IOException;
     }
@@ -55,9 +55,9 @@ public final class ReadOnlyServer implements AutoCloseable {
     }
 
     /**
-     * Begins to serve.
+     * Starts the server.
      *
-     * @param address to listen at, the option {@code http.address}
+     * @param address the bind address, from the option {@code http.address}
      * @param port    the option {@code http.port}; 0 for a free one
      * @throws IOException when the port cannot be used
      */
@@ -86,7 +86,7 @@ public final class ReadOnlyServer implements AutoCloseable {
         }
     }
 
-    /** Where the first page is. */
+    /** The server's root URL. */
     public URI url() {
         InetSocketAddress bound = server.getAddress();
         String host = bound.getAddress().isAnyLocalAddress()

@@ -1,4 +1,4 @@
-/** What a program that runs by itself needs: its configuration file, and an HTTP server that shows how it is. */
+/** Configuration, startup and HTTP support shared by the programs. */
 @NullMarked
 package io.outboxcdc.service;
 
