@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Debezium's PostgreSQL connector, but for one thing: after a restart it goes on with exactly the change that follows its stored
- * offset. Debezium searches the stream for the offset's LSN, which two messages can share where transactions overlap, and then
- * repeats changes or passes them over.
+ * Extends Debezium's PostgreSQL connector to resume exactly after its stored offset. Debezium searches the stream for
+ * the offset's LSN, which messages of overlapping transactions can share, and may then duplicate or skip changes. The
+ * {@linkplain OutboxConnectorTask task} also fails on a gap or a stall.
  *
- * <p>Settings, records, offsets and the version that it tells are Debezium's, so either class goes on where the other has
- * stopped. Made and called by Kafka Connect alone.
+ * <p>It accepts Debezium's options and reports Debezium's version. Records and offsets are compatible, so you can
+ * switch between the two classes.
  */
 public final class OutboxConnector extends PostgresConnector {
 
-    /** Made by Connect. */
+    /** Called by Kafka Connect. */
     public OutboxConnector() {}
 
     @Override

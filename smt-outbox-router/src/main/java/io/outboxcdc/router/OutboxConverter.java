@@ -16,18 +16,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Writes keys and values as they are: text as UTF-8, bytes as bytes, nothing as a tombstone. What is neither, such as the
- * heartbeats and transaction records of the same connector, becomes JSON without schemas, so that no record stops the
- * task. A JSON payload thus reaches Kafka as the text that the database holds, neither parsed nor quoted.
+ * Writes strings as UTF-8, bytes unchanged, and null as a tombstone. A JSON payload therefore reaches Kafka without
+ * being parsed or quoted. Other values, such as heartbeats and transaction records, are written as JSON.
  *
- * <p>Options are those of Kafka's {@link JsonConverter}, for the records that become JSON; {@code schemas.enable} is
- * always false. Thread-safe once configured, as {@link JsonConverter} is.
+ * <p>Accepts the options of {@link JsonConverter} for those values, except that {@code schemas.enable} is always false.
+ * Thread-safe once configured.
  */
 public final class OutboxConverter implements Converter {
 
     private final JsonConverter json = new JsonConverter();
 
-    /** Made by Connect, which then calls {@link #configure(Map, boolean)}. */
+    /** Called by Kafka Connect. */
     public OutboxConverter() {}
 
     @Override
@@ -59,7 +58,7 @@ public final class OutboxConverter implements Converter {
         return json.fromConnectData(topic, schema, value);
     }
 
-    /** Text where the bytes are UTF-8, else the bytes; JSON stays text. Source connectors never ask for it. */
+    /** Returns valid UTF-8 as a string, and anything else as bytes. JSON is not parsed. */
     @Override
     public SchemaAndValue toConnectData(String topic, byte @Nullable [] value) {
         if (value == null) {

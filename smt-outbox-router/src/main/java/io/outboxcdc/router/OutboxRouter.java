@@ -5,7 +5,6 @@ import io.debezium.transforms.outbox.EventRouter;
 import io.outboxcdc.router.internal.config.Choice;
 import io.outboxcdc.router.internal.config.RouterOption;
 import io.outboxcdc.router.internal.config.Settings;
-import io.outboxcdc.router.internal.config.SettingsReader;
 import io.outboxcdc.router.internal.decode.Change;
 import io.outboxcdc.router.internal.decode.ChangeReader;
 import io.outboxcdc.router.internal.decode.DropRule;
@@ -16,8 +15,8 @@ import io.outboxcdc.router.internal.metrics.LocalCounts;
 import io.outboxcdc.router.internal.metrics.RouterMetric;
 import io.outboxcdc.router.internal.route.DeadLetterRecord;
 import io.outboxcdc.router.internal.route.EventRules;
-import io.outboxcdc.router.internal.route.UnexpectedError;
 import io.outboxcdc.router.internal.route.Verdict;
+import io.outboxcdc.router.internal.validate.SettingsReader;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.metrics.Monitorable;
@@ -38,18 +37,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Turns new rows of a PostgreSQL outbox table, as Debezium's connector reports them, into events: one Kafka record each,
- * in the topic of its aggregate type, with the aggregate's id as key. A row that makes no legal event goes to a
- * dead-letter topic with the reason. Records that are not the outbox's pass as the same object.
+ * Routes each row inserted into a PostgreSQL outbox table to the topic of its aggregate type, keyed by the aggregate
+ * id. Invalid rows go to a dead-letter topic with the reason. Other records pass through unchanged.
  *
- * <p>Takes the options of Debezium's
+ * <p>Accepts the options and defaults of Debezium's
  * <a href="https://debezium.io/documentation/reference/stable/transformations/outbox-event-router.html">outbox event
- * router</a> with their defaults, and more; every row that the stock router treats rightly gives the same record.
+ * router</a>, and produces the same record for every row that it routes correctly.
  *
- * <p>The record handed in and its headers are never changed, since Connect applies transforms again after a send that can
- * be retried. Thread-safe once configured.
+ * <p>The input record is never modified, because Connect applies transforms again after a retriable send failure.
+ * Thread-safe once configured.
  *
- * @param <R> the kind of record; source records in practice
+ * @param <R> the record type
  */
 public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<R> implements Monitorable {
 
@@ -62,7 +60,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
     /** What {@link #configure(Map)} has made of the options. */
     private record Plan(Settings settings, ChangeReader reader, EventRules rules) {}
 
-    /** Made by Connect, which then calls {@link #configure(Map)}. */
+    /** Called by Kafka Connect. */
     public OutboxRouter() {
         this(Clock.systemUTC(), new LocalCounts());
     }
@@ -74,10 +72,10 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
 
     @Override
     public ConfigDef config() {
-        return RouterOption.configDef();
+        return SettingsReader.configDef();
     }
 
-    /** @throws ConfigException if any option is unknown or has a value that is not accepted; it names every problem */
+    /** @throws ConfigException if any option is unknown or invalid; the message lists every problem */
     @Override
     public void configure(Map<String, ?> options) {
         Settings settings = SettingsReader.read(options);
@@ -85,15 +83,15 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         FallbackMetrics.register(counts);
     }
 
-    /** Shows what the router counts; Connect calls it after {@link #configure(Map)}, or never. */
+    /** Registers the router's metrics. Workers that support plugin metrics call it after {@link #configure(Map)}. */
     @Override
     public void withPluginMetrics(PluginMetrics metrics) {
         RouterMetric.show(counts, metrics);
     }
 
     /**
-     * @return the event or dead letter, the same record when it is not the outbox's, or null to drop it
-     * @throws DataException         if the table cannot be read as an outbox, or if a row makes no legal event and {@code
+     * @return the event or dead letter, the same record if it is not from an outbox, or null to drop it
+     * @throws DataException         if the table cannot be read as an outbox, or if a row is invalid and {@code
      *                               on.invalid.event} is {@code fail}
      * @throws IllegalStateException if a row was updated and {@code table.op.invalid.behavior} is {@code fatal}
      */
@@ -108,7 +106,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
             return route(record, event, current);
         }
         if (change instanceof Change.Refused refused) {
-            return deadLetter(record, refused.letter(), current.settings);
+            return deadLetter(record, new Verdict.DeadLetter(refused), current.settings);
         }
         if (change instanceof Change.OfOutbox ofOutbox) {
             drop(ofOutbox, current.settings);
@@ -117,16 +115,16 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         return record;
     }
 
-    /** Whatever one row raises must not stop the rows behind it, so not even a fault of the router itself does. */
+    /** Even a bug in the router produces a dead letter, so that one row cannot block later ones. */
     private R route(R record, OutboxEvent event, Plan current) {
         Verdict verdict;
         try {
-            verdict = current.rules.judge(event);
+            verdict = current.rules.evaluate(event);
             if (verdict instanceof Verdict.Publish publish) {
                 return publish(record, publish);
             }
         } catch (RuntimeException | StackOverflowError e) {
-            return deadLetter(record, UnexpectedError.of(event, e), current.settings);
+            return deadLetter(record, new Verdict.DeadLetter(Change.Refused.unexpected(event, e)), current.settings);
         }
         return deadLetter(record, (Verdict.DeadLetter) verdict, current.settings);
     }
@@ -221,7 +219,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         return RouterVersion.VALUE;
     }
 
-    /** The options as Debezium describes its own, for its documentation tools. */
+    /** Describes the options for Debezium's documentation tools. */
     @Override
     public Field.Set getConfigFields() {
         return Field.setOf(Arrays.stream(RouterOption.values())

@@ -1,8 +1,8 @@
 package io.outboxcdc.router;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.router.internal.route.DeadLetterReason;
-import io.outboxcdc.router.internal.route.RecordSize;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.model.RecordSize;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;

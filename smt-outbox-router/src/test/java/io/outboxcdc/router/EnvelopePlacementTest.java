@@ -1,8 +1,8 @@
 package io.outboxcdc.router;
 
 import io.debezium.data.Json;
-import io.outboxcdc.router.internal.route.DeadLetterReason;
-import io.outboxcdc.router.internal.route.PayloadEnvelope;
+import io.outboxcdc.router.internal.decode.PayloadEnvelope;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
@@ -136,7 +136,7 @@ class EnvelopePlacementTest {
         PayloadEnvelope envelope = new PayloadEnvelope(null, List.of(), Optional.empty());
         Struct row = new Struct(SchemaBuilder.struct().build());
 
-        Struct value = envelope.around(Schema.STRING_SCHEMA, "x", row, "Order");
+        Struct value = envelope.wrap(Schema.STRING_SCHEMA, "x", row, "Order");
 
         assertThat(value.schema().name()).isEqualTo("Order");
     }

@@ -7,7 +7,7 @@ import io.outboxcdc.router.internal.json.JsonExpansion;
 import io.outboxcdc.router.internal.json.JsonReader;
 import io.outboxcdc.router.internal.json.NotExpressibleException;
 import io.outboxcdc.router.internal.json.ShapeFinder;
-import io.outboxcdc.router.internal.route.DeadLetterReason;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;

@@ -1,7 +1,7 @@
 package io.outboxcdc.router;
 
 import io.outboxcdc.router.internal.decode.DropRule;
-import io.outboxcdc.router.internal.route.DeadLetterReason;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;

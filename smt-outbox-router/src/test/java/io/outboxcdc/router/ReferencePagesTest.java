@@ -3,7 +3,7 @@ package io.outboxcdc.router;
 import io.outboxcdc.router.internal.config.RouterOption;
 import io.outboxcdc.router.internal.metrics.LocalCounts;
 import io.outboxcdc.router.internal.metrics.RouterMetric;
-import io.outboxcdc.router.internal.route.DeadLetterReason;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,7 @@
 package io.outboxcdc.router;
 
-import io.outboxcdc.router.internal.header.HeaderNames;
-import io.outboxcdc.router.internal.route.DeadLetterReason;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.model.HeaderNames;
 import io.outboxcdc.router.internal.topic.Topics;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.source.SourceRecord;

@@ -1,7 +1,7 @@
 package io.outboxcdc.router;
 
 import io.debezium.time.Timestamp;
-import io.outboxcdc.router.internal.route.DeadLetterReason;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
 import io.outboxcdc.router.internal.topic.TopicCatalog;
 import io.outboxcdc.router.internal.topic.TopicLimits;
 import org.apache.kafka.connect.data.Schema;

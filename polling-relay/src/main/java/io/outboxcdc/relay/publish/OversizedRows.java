@@ -3,7 +3,7 @@ package io.outboxcdc.relay.publish;
 import io.outboxcdc.relay.change.OutboxColumn;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.router.internal.json.JsonText;
-import io.outboxcdc.router.internal.route.DeadLetterReason;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,8 @@
-/** The implementation of the plugin, one subpackage per job. Internal: may change in any release. */
+/**
+ * The implementation of the plugin. Internal: may change in any release.
+ *
+ * <p>Each layer depends only on earlier ones: model; config; json, header and topic; decode; route; validate.
+ */
 @NullMarked
 package io.outboxcdc.router.internal;
 

@@ -1,11 +1,12 @@
 package io.outboxcdc.router.internal.config;
 
-import io.outboxcdc.router.internal.header.HeaderNames;
-import io.outboxcdc.router.internal.route.CloudEvents;
-import io.outboxcdc.router.internal.topic.TopicName;
+import io.outboxcdc.router.internal.model.HeaderNames;
+import io.outboxcdc.router.internal.model.TopicName;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -23,14 +24,14 @@ public final class Check implements ConfigDef.Validator {
     static final Check REGEX = text("a Java regular expression", Check::isRegex);
     static final Check TABLES = text(
             "a comma-separated list of regular expressions, each for a whole schema.table such as public.outbox",
-            value -> TableFilter.expressions(value).stream().allMatch(part -> !part.isBlank() && isRegex(part)));
+            value -> expressions(value).stream().allMatch(part -> !part.isBlank() && isRegex(part)));
     static final Check TOPIC = text(TopicName.RULE, TopicName::isLegal);
     static final Check HEADER = text(
             "a header name that is not blank and not reserved (id, traceparent, tracestate, baggage, outbox.*,"
                     + " __debezium.*)",
             value -> !value.isBlank() && !HeaderNames.isReserved(value) && !HeaderNames.isTrace(value));
-    static final Check URI_REFERENCE = text(
-            "a URI reference such as /shop or https://shop.example/orders", value -> CloudEvents.isUri(value, false));
+    static final Check URI_REFERENCE =
+            text("a URI reference such as /shop or https://shop.example/orders", value -> isUri(value, false));
     static final Check PREFIX = text("a prefix that is not blank", value -> !value.isBlank());
     static final Check BYTES = new Check("a number of bytes, 1 or more", value -> ((Integer) value) >= 1);
     static final Check COUNT = new Check("an integer, 1 or more", value -> ((Integer) value) >= 1);
@@ -67,10 +68,25 @@ public final class Check implements ConfigDef.Validator {
     }
 
     /** The entries of a parsed LIST value; as in the stock router one comma too many at the end is no entry. */
-    static List<String> entries(Object value) {
+    public static List<String> entries(Object value) {
         List<String> entries = ((List<?>) value).stream().map(String::valueOf).toList();
         int size = entries.size();
         return size > 0 && entries.get(size - 1).isBlank() ? entries.subList(0, size - 1) : entries;
+    }
+
+    /** Splits as Debezium splits {@code table.include.list}: at commas that are not escaped with a backslash. */
+    public static List<String> expressions(String text) {
+        return Arrays.stream(text.split("(?<!\\\\),", -1))
+                .map(part -> part.replace("\\,", ",").trim())
+                .toList();
+    }
+
+    public static boolean isUri(String text, boolean absolute) {
+        try {
+            return !text.isEmpty() && (new URI(text).isAbsolute() || !absolute);
+        } catch (URISyntaxException e) {
+            return false;
+        }
     }
 
     private static boolean isRegex(String text) {
@@ -82,7 +98,7 @@ public final class Check implements ConfigDef.Validator {
         }
     }
 
-    boolean accepts(Object value) {
+    public boolean accepts(Object value) {
         return test.test(value);
     }
 

@@ -42,7 +42,7 @@ public record OptionKind(ConfigDef.Type type, @Nullable Object defaultValue, Che
         return new OptionKind(ConfigDef.Type.INT, value, check);
     }
 
-    boolean isShort() {
+    public boolean isShort() {
         return type == ConfigDef.Type.BOOLEAN || type == ConfigDef.Type.INT;
     }
 }

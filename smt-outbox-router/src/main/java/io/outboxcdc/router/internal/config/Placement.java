@@ -1,7 +1,6 @@
 package io.outboxcdc.router.internal.config;
 
-import io.outboxcdc.router.internal.header.HeaderNames;
-import io.outboxcdc.router.internal.route.PayloadEnvelope;
+import io.outboxcdc.router.internal.model.HeaderNames;
 
 import java.util.Locale;
 
@@ -13,6 +12,9 @@ import java.util.Locale;
  * @param name   the header's or field's name: the alias, else the column's own; without meaning for a partition
  */
 public record Placement(String column, Target target, String name) {
+
+    /** The envelope field that is reserved for the payload. */
+    public static final String PAYLOAD = "payload";
 
     public enum Target {
         HEADER,
@@ -33,10 +35,10 @@ public record Placement(String column, Target target, String name) {
         }
         return target.equals(Target.PARTITION.name())
                 || (target.equals(Target.HEADER.name()) && !name.equalsIgnoreCase(HeaderNames.ID))
-                || (target.equals(Target.ENVELOPE.name()) && !name.equals(PayloadEnvelope.PAYLOAD));
+                || (target.equals(Target.ENVELOPE.name()) && !name.equals(PAYLOAD));
     }
 
-    static Placement parse(String entry) {
+    public static Placement parse(String entry) {
         String[] parts = entry.split(":", -1);
         String column = parts[0].trim();
         return new Placement(

@@ -1,10 +1,6 @@
 package io.outboxcdc.router.internal.config;
 
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
-import org.apache.kafka.common.config.ConfigDef.Width;
-
-import java.util.List;
 
 import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
@@ -311,26 +307,5 @@ public enum RouterOption {
         this.kind = kind;
         this.importance = importance;
         this.doc = doc;
-    }
-
-    /** A fresh definition of all options, for Connect to read and show. */
-    public static ConfigDef configDef() {
-        ConfigDef definition = new ConfigDef();
-        for (RouterOption option : values()) {
-            definition.define(
-                    option.key,
-                    option.kind.type(),
-                    option.kind.defaultValue(),
-                    option.kind.check(),
-                    option.importance,
-                    option.doc,
-                    option.group.title,
-                    definition.configKeys().size(),
-                    option.kind.isShort() ? Width.SHORT : Width.LONG,
-                    option.title,
-                    List.of(),
-                    Contradiction.recommenderOf(option));
-        }
-        return definition;
     }
 }

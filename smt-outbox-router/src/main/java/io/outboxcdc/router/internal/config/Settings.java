@@ -1,35 +1,23 @@
 package io.outboxcdc.router.internal.config;
 
-import io.outboxcdc.router.internal.decode.MessageReader;
-import io.outboxcdc.router.internal.json.JsonExpansion;
-import io.outboxcdc.router.internal.route.CloudEvents;
-import io.outboxcdc.router.internal.topic.Topics;
-
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
- * What the options say, in the router's own terms. Immutable and valid by construction: see {@link SettingsReader}.
+ * The parsed values of the {@linkplain RouterOption options}. Immutable.
  *
- * @param tables                  which tables are the outbox
- * @param columns                 the columns that have a meaning
- * @param topics                  the topic of an aggregate type
- * @param eventTypeHeader         the header for the event type, if one is wanted
- * @param onInvalidEvent          what becomes of a row that makes no legal event
- * @param deadLetterTopic         where such rows go
- * @param maxRecordBytes          the largest record, in bytes before conversion
- * @param lastPartition           the highest partition that a row may name
- * @param snapshotEvents          what becomes of rows that a snapshot has read
- * @param onUpdate                what becomes of an UPDATE
- * @param tombstoneOnEmptyPayload whether an empty payload makes a tombstone
- * @param expansion               what turns a JSON payload into structured data, if that is wanted
- * @param cloudEvents             what makes records CloudEvents, if that is wanted
- * @param messages                what reads logical messages as rows, if some are events
+ * @param tables         patterns for the outbox tables; empty for every table
+ * @param maxRecordBytes measured before conversion
+ * @param lastPartition  the highest partition that a row may name
+ * @param expansion      empty unless JSON payloads are expanded
+ * @param messagePrefix  empty unless logical messages are routed
  */
 public record Settings(
-        TableFilter tables,
+        List<Pattern> tables,
         Columns columns,
-        Topics topics,
+        Routing routing,
         Optional<String> eventTypeHeader,
         Choice.OnInvalidEvent onInvalidEvent,
         String deadLetterTopic,
@@ -38,9 +26,17 @@ public record Settings(
         Choice.SnapshotEvents snapshotEvents,
         Choice.OnUpdate onUpdate,
         boolean tombstoneOnEmptyPayload,
-        Optional<JsonExpansion> expansion,
-        Optional<CloudEvents> cloudEvents,
-        Optional<MessageReader> messages) {
+        Optional<Expansion> expansion,
+        boolean cloudEvents,
+        Optional<String> cloudEventsSource,
+        Optional<String> messagePrefix) {
+
+    /** How aggregate types map to topics. An empty {@code allowedTypes} allows all. */
+    public record Routing(Pattern regex, String replacement, Set<String> allowedTypes, int maxTopics) {}
+
+    /** How JSON payloads become structured data. */
+    public record Expansion(
+            boolean missingIsNull, boolean ignoreNulls, boolean ignoreEmptyArrays, String nameAdjustment) {}
 
     /**
      * Names of columns. Where there are several for one column, the first that the table has is taken.

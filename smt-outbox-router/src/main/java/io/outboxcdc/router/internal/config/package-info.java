@@ -1,4 +1,4 @@
-/** Declares, validates and parses the router's options. Internal: may change in any release. */
+/** The router's options and their parsed values. Internal: may change in any release. */
 @NullMarked
 package io.outboxcdc.router.internal.config;
 

@@ -1,6 +1,6 @@
 package io.outboxcdc.router.internal.decode;
 
-import io.outboxcdc.router.internal.route.Verdict;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
 
 import java.util.Optional;
 
@@ -15,8 +15,19 @@ public sealed interface Change permits OutboxEvent, Change.OfOutbox, Change.Refu
      */
     record OfOutbox(DropRule rule, Optional<String> eventId) implements Change {}
 
-    /** A logical message that is to be an event and is none. */
-    record Refused(Verdict.DeadLetter letter) implements Change {}
+    /** A change that cannot be read as an event. {@code why} quotes no value. */
+    record Refused(OutboxEvent event, DeadLetterReason reason, String why) implements Change {
+
+        /** Omits the error's message, which may quote the row. */
+        public static Refused unexpected(OutboxEvent event, Throwable error) {
+            StackTraceElement[] trace = error.getStackTrace();
+            String location = trace.length == 0 ? "" : " at " + trace[0];
+            return new Refused(
+                    event,
+                    DeadLetterReason.UNEXPECTED_ERROR,
+                    "the router failed with " + error.getClass().getName() + location);
+        }
+    }
 
     /** Heartbeats, transaction metadata, changes of other tables and the like. */
     record NotOurs() implements Change {}

@@ -24,6 +24,8 @@ public final class ChangeReader {
     private static final String OLD_KEY = "__debezium.oldkey";
 
     private final Settings settings;
+    private final TableFilter tables;
+    private final @Nullable MessageReader messages;
     private final BoundedCache<SchemaIdentity, Envelope> envelopes = new BoundedCache<>(SCHEMAS_KEPT);
     private volatile @Nullable LastSeen last;
 
@@ -45,6 +47,10 @@ public final class ChangeReader {
 
     public ChangeReader(Settings settings) {
         this.settings = settings;
+        this.tables = new TableFilter(settings.tables());
+        this.messages = settings.messagePrefix()
+                .map(prefix -> new MessageReader(prefix, settings.columns()))
+                .orElse(null);
     }
 
     /**
@@ -69,18 +75,15 @@ public final class ChangeReader {
     }
 
     private Change message(ConnectRecord<?> record) {
-        return settings.messages().isPresent()
+        return messages != null
                         && MessageReader.isMessage(record.valueSchema())
                         && record.value() instanceof Struct change
-                ? settings.messages()
-                        .get()
-                        .read(envelope(change.schema()), change)
-                        .orElse(NOT_OURS)
+                ? messages.read(envelope(change.schema()), change).orElse(NOT_OURS)
                 : NOT_OURS;
     }
 
     private boolean isOutbox(Envelope envelope, Struct change) {
-        if (settings.tables().takesEveryTable()) {
+        if (tables.takesEveryTable()) {
             return true;
         }
         TableName table = envelope.table(change)
@@ -88,7 +91,7 @@ public final class ChangeReader {
                         "Cannot determine the table of a change record: neither its source block nor its schema name "
                                 + change.schema().name() + " names one. Remove " + RouterOption.TABLES.key
                                 + " if only the outbox is captured."));
-        return settings.tables().includes(table);
+        return tables.includes(table);
     }
 
     private Change ofOutbox(ConnectRecord<?> record, Envelope envelope, Struct change) {
@@ -124,7 +127,7 @@ public final class ChangeReader {
     }
 
     private Change tombstone(ConnectRecord<?> record) {
-        if (settings.tables().takesEveryTable()) {
+        if (tables.takesEveryTable()) {
             return new Change.OfOutbox(DropRule.TOMBSTONE, Optional.empty());
         }
         // A tombstone has no source block; its key's schema and its topic are named after the table.
@@ -133,7 +136,7 @@ public final class ChangeReader {
         Optional<TableName> table = keyName != null && keyName.endsWith(".Key")
                 ? TableName.lastPartsOf(keyName.substring(0, keyName.length() - ".Key".length()))
                 : TableName.lastPartsOf(record.topic());
-        return table.filter(settings.tables()::includes).isPresent()
+        return table.filter(tables::includes).isPresent()
                 ? new Change.OfOutbox(DropRule.TOMBSTONE, Optional.empty())
                 : NOT_OURS;
     }

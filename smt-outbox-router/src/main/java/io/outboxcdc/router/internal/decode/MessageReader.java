@@ -2,9 +2,7 @@ package io.outboxcdc.router.internal.decode;
 
 import io.outboxcdc.router.internal.BoundedCache;
 import io.outboxcdc.router.internal.config.Settings;
-import io.outboxcdc.router.internal.route.DeadLetterReason;
-import io.outboxcdc.router.internal.route.UnexpectedError;
-import io.outboxcdc.router.internal.route.Verdict;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -25,7 +23,7 @@ import java.util.Optional;
  * @see <a href="https://www.postgresql.org/docs/current/functions-admin.html#FUNCTIONS-REPLICATION">
  *     pg_logical_emit_message</a>
  */
-public final class MessageReader {
+final class MessageReader {
 
     private static final String VALUE = "io.debezium.connector.postgresql.MessageValue";
     private static final String CONTENT = "content";
@@ -39,7 +37,7 @@ public final class MessageReader {
 
     private record Shape(Schema schema, OutboxTable table) {}
 
-    public MessageReader(String prefix, Settings.Columns columns) {
+    MessageReader(String prefix, Settings.Columns columns) {
         this.prefix = prefix;
         this.columns = columns;
     }
@@ -58,10 +56,10 @@ public final class MessageReader {
         try {
             return Optional.of(row(content, envelope, change));
         } catch (InvalidMessageException e) {
-            return Optional.of(new Change.Refused(new Verdict.DeadLetter(
-                    unread(content, envelope, change), DeadLetterReason.MESSAGE_INVALID, Optional.empty(), e.why())));
+            return Optional.of(
+                    new Change.Refused(unread(content, envelope, change), DeadLetterReason.MESSAGE_INVALID, e.why()));
         } catch (RuntimeException | StackOverflowError e) {
-            return Optional.of(new Change.Refused(UnexpectedError.of(unread(content, envelope, change), e)));
+            return Optional.of(Change.Refused.unexpected(unread(content, envelope, change), e));
         }
     }
 
@@ -77,11 +75,8 @@ public final class MessageReader {
         });
         OutboxEvent event = new OutboxEvent(shape.table, row.struct(shape.schema), envelope, change);
         if (event.source().transaction().isEmpty()) {
-            return new Change.Refused(new Verdict.DeadLetter(
-                    event,
-                    DeadLetterReason.MESSAGE_NOT_TRANSACTIONAL,
-                    Optional.empty(),
-                    "the message was emitted outside a transaction"));
+            return new Change.Refused(
+                    event, DeadLetterReason.MESSAGE_NOT_TRANSACTIONAL, "the message was emitted outside a transaction");
         }
         return event;
     }

@@ -1,6 +1,5 @@
 package io.outboxcdc.router.internal.decode;
 
-import io.outboxcdc.router.internal.route.PayloadEnvelope;
 import org.apache.kafka.connect.data.Struct;
 
 import java.util.List;

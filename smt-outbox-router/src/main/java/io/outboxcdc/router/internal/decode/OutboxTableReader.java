@@ -3,7 +3,6 @@ package io.outboxcdc.router.internal.decode;
 import io.outboxcdc.router.internal.config.Placement;
 import io.outboxcdc.router.internal.config.RouterOption;
 import io.outboxcdc.router.internal.config.Settings;
-import io.outboxcdc.router.internal.route.PayloadEnvelope;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.errors.DataException;

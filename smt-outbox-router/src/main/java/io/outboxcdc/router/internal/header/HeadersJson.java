@@ -6,7 +6,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import io.outboxcdc.router.internal.route.DeadLetterReason;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.model.HeaderNames;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,7 +45,7 @@ public final class HeadersJson {
 
         static Members of(Map<String, String> byName) {
             List<EventHeader> texts = byName.entrySet().stream()
-                    .filter(member -> !HeaderNames.hasHalfPair(member.getKey()))
+                    .filter(member -> !HeaderNames.hasUnpairedSurrogate(member.getKey()))
                     .map(member -> new EventHeader(member.getKey(), member.getValue()))
                     .toList();
             return new Members(texts, byName.size() - texts.size());

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.header;
 
+import io.outboxcdc.router.internal.model.HeaderNames;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ final class PlainMembers {
             at--;
         }
         String name = string();
-        return name == null || HeaderNames.hasHalfPair(name) ? null : name;
+        return name == null || HeaderNames.hasUnpairedSurrogate(name) ? null : name;
     }
 
     private boolean value(String name, List<EventHeader> members) {

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.header;
 
+import io.outboxcdc.router.internal.model.HeaderNames;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;

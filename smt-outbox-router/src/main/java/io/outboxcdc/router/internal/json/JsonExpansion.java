@@ -1,7 +1,10 @@
 package io.outboxcdc.router.internal.json;
 
+import io.debezium.config.CommonConnectorConfig.FieldNameAdjustmentMode;
+import io.debezium.schema.FieldNameSelector;
 import io.outboxcdc.router.internal.BoundedCache;
-import io.outboxcdc.router.internal.route.RecordSize;
+import io.outboxcdc.router.internal.config.Settings;
+import io.outboxcdc.router.internal.model.RecordSize;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,14 @@ public final class JsonExpansion {
         this.shapes = shapes;
         this.rootName = rootName;
         this.names = names;
+    }
+
+    public static JsonExpansion of(Settings.Expansion options, String rootName) {
+        FieldNameSelector.FieldNamer<String> names = FieldNameSelector.defaultNonRelationalSelector(
+                FieldNameAdjustmentMode.parse(options.nameAdjustment()).createAdjuster());
+        ShapeFinder shapes =
+                new ShapeFinder(options.missingIsNull(), options.ignoreNulls(), options.ignoreEmptyArrays());
+        return new JsonExpansion(shapes, rootName, names::fieldNameFor);
     }
 
     public Expanded expand(String text) throws NotExpressibleException {

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.route;
 
 import io.debezium.data.Json;
 import io.debezium.data.Xml;
+import io.outboxcdc.router.internal.config.Check;
 import io.outboxcdc.router.internal.config.RouterOption;
 import io.outboxcdc.router.internal.decode.Column;
 import io.outboxcdc.router.internal.decode.OutboxEvent;
@@ -10,8 +11,6 @@ import io.outboxcdc.router.internal.header.EventHeader;
 import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +103,7 @@ public record CloudEvents(Optional<String> source) {
                     Optional.empty(),
                     "the change record has no source name, and " + RouterOption.CLOUDEVENTS_SOURCE.key + " is not set");
         }
-        if (members.dataSchema.isPresent() && !isUri(members.dataSchema.get(), true)) {
+        if (members.dataSchema.isPresent() && !Check.isUri(members.dataSchema.get(), true)) {
             return new Refused(table.headers().map(Column::name), DATA_SCHEMA + " is not an absolute URI");
         }
         if (members.dataContentType.isPresent()
@@ -129,14 +128,6 @@ public record CloudEvents(Optional<String> source) {
                     .ifPresent(mediaType -> headers.add(new EventHeader(CONTENT_TYPE, mediaType)));
         }
         return new Attributes(headers);
-    }
-
-    public static boolean isUri(String text, boolean absolute) {
-        try {
-            return !text.isEmpty() && (new URI(text).isAbsolute() || !absolute);
-        } catch (URISyntaxException e) {
-            return false;
-        }
     }
 
     /** When it occurred: the row's own time, else the commit's. */

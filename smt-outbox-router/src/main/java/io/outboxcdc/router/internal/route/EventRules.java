@@ -6,11 +6,13 @@ import io.outboxcdc.router.internal.decode.Column;
 import io.outboxcdc.router.internal.decode.OutboxEvent;
 import io.outboxcdc.router.internal.decode.OutboxTable;
 import io.outboxcdc.router.internal.header.EventHeader;
-import io.outboxcdc.router.internal.header.HeaderNames;
 import io.outboxcdc.router.internal.header.HeadersColumn;
 import io.outboxcdc.router.internal.header.HeadersJson;
 import io.outboxcdc.router.internal.header.RowHeaders;
+import io.outboxcdc.router.internal.json.JsonExpansion;
 import io.outboxcdc.router.internal.json.NotExpressibleException;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.model.HeaderNames;
 import io.outboxcdc.router.internal.topic.Topics;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.ConnectHeaders;
@@ -26,17 +28,31 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Judges new rows of the outbox: which become events, and which dead letters. Thread-safe. */
+/** Decides whether a new outbox row becomes an event or a dead letter. Thread-safe. */
 public final class EventRules {
 
     private final Settings settings;
     private final Clock clock;
+    private final Topics topics;
+    private final CloudEvents cloudEvents;
+    private final @Nullable JsonExpansion expansion;
     private final Set<String> configuredHeaders;
     private final HeadersColumn headersColumn = new HeadersColumn();
 
     public EventRules(Settings settings, Clock clock) {
         this.settings = settings;
         this.clock = clock;
+        Settings.Routing routing = settings.routing();
+        this.topics = new Topics(
+                routing.regex(),
+                routing.replacement(),
+                routing.allowedTypes(),
+                settings.deadLetterTopic(),
+                routing.maxTopics());
+        this.cloudEvents = new CloudEvents(settings.cloudEventsSource());
+        this.expansion = settings.expansion()
+                .map(options -> JsonExpansion.of(options, settings.columns().payload()))
+                .orElse(null);
         this.configuredHeaders = Stream.concat(
                         settings.eventTypeHeader().stream(),
                         settings.columns().placed().stream()
@@ -46,7 +62,7 @@ public final class EventRules {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    public Verdict judge(OutboxEvent event) {
+    public Verdict evaluate(OutboxEvent event) {
         OutboxTable table = event.table();
         Optional<Column> undecodable = table.undecodable(event.row());
         if (undecodable.isPresent()) {
@@ -62,7 +78,7 @@ public final class EventRules {
             return deadLetter(
                     event, DeadLetterReason.TYPE_MISSING, table.aggregateType(), "the aggregate type is NULL");
         }
-        Topics.Route route = settings.topics().of(type);
+        Topics.Route route = topics.of(type);
         if (route instanceof Topics.Refused refused) {
             return deadLetter(event, refused.reason(), table.aggregateType(), refused.why());
         }
@@ -91,7 +107,7 @@ public final class EventRules {
 
         List<EventHeader> texts = ((HeadersJson.Members) members).texts();
         CloudEvents.RowMembers cloudEvent = null;
-        if (settings.cloudEvents().isPresent()) {
+        if (settings.cloudEvents()) {
             cloudEvent = CloudEvents.split(texts);
             texts = cloudEvent.rest();
         }
@@ -101,9 +117,9 @@ public final class EventRules {
         Schema valueSchema = tombstone ? null : table.payload().schema();
         Object value = tombstone ? null : payload;
         long besidePayload = 0;
-        if (value != null && StructuredValue.isWanted(table, settings)) {
+        if (value != null && (expansion != null || table.envelope().isPresent())) {
             try {
-                StructuredValue structured = StructuredValue.of(event, value, type, settings);
+                StructuredValue structured = StructuredValue.of(event, value, type, expansion);
                 valueSchema = structured.schema();
                 value = structured.value();
                 besidePayload = structured.besidePayload();
@@ -121,7 +137,7 @@ public final class EventRules {
         if (refused.isPresent()) {
             return refused.get();
         }
-        if (!to.inUse() && settings.topics().use(type) instanceof Topics.Refused taken) {
+        if (!to.inUse() && topics.use(type) instanceof Topics.Refused taken) {
             return deadLetter(event, taken.reason(), table.aggregateType(), taken.why());
         }
         return new Verdict.Publish(
@@ -146,7 +162,7 @@ public final class EventRules {
             CloudEvents.RowMembers members,
             RecordTime time,
             @Nullable Schema valueSchema) {
-        CloudEvents.Result attributes = settings.cloudEvents().orElseThrow().of(event, members, time, valueSchema);
+        CloudEvents.Result attributes = cloudEvents.of(event, members, time, valueSchema);
         if (attributes instanceof CloudEvents.Refused refused) {
             return Optional.of(new Verdict.DeadLetter(
                     event, DeadLetterReason.CLOUDEVENT_INVALID, refused.column(), refused.why()));

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.route;
 
 import io.outboxcdc.router.internal.config.RouterOption;
 import io.outboxcdc.router.internal.config.Settings;
+import io.outboxcdc.router.internal.model.RecordSize;
 import io.outboxcdc.router.internal.topic.TopicCatalog;
 import io.outboxcdc.router.internal.topic.TopicLimits;
 import org.apache.kafka.connect.header.Headers;

@@ -1,6 +1,8 @@
 package io.outboxcdc.router.internal.route;
 
+import io.outboxcdc.router.internal.decode.Change;
 import io.outboxcdc.router.internal.decode.OutboxEvent;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
@@ -39,5 +41,10 @@ public sealed interface Verdict {
      * @param why    a sentence's part that names no value
      */
     record DeadLetter(OutboxEvent event, DeadLetterReason reason, Optional<String> column, String why)
-            implements Verdict {}
+            implements Verdict {
+
+        public DeadLetter(Change.Refused refused) {
+            this(refused.event(), refused.reason(), Optional.empty(), refused.why());
+        }
+    }
 }

@@ -1,7 +1,7 @@
 package io.outboxcdc.router.internal.topic;
 
 import io.outboxcdc.router.internal.config.RouterOption;
-import io.outboxcdc.router.internal.route.DeadLetterReason;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
 
 import java.util.Arrays;
 import java.util.HashMap;

@@ -2,7 +2,8 @@ package io.outboxcdc.router.internal.topic;
 
 import io.outboxcdc.router.internal.BoundedCache;
 import io.outboxcdc.router.internal.config.RouterOption;
-import io.outboxcdc.router.internal.route.DeadLetterReason;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.model.TopicName;
 
 import java.util.Optional;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.topic;
 
+import io.outboxcdc.router.internal.model.TopicName;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;

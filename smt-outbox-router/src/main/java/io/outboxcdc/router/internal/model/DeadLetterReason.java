@@ -1,8 +1,8 @@
-package io.outboxcdc.router.internal.route;
+package io.outboxcdc.router.internal.model;
 
 /**
- * Why a row is a dead letter. The names are the codes in the header {@code outbox.error.reason}; readers rely on them, so
- * they are never renamed. The reference page is made from this enum.
+ * The codes in the {@code outbox.error.reason} header. Consumers rely on the names, so never rename one. The reference
+ * page is generated from this enum.
  */
 public enum DeadLetterReason {
     ID_MISSING(

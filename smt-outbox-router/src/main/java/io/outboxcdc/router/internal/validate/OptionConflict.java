@@ -1,7 +1,10 @@
-package io.outboxcdc.router.internal.config;
+package io.outboxcdc.router.internal.validate;
 
+import io.outboxcdc.router.internal.config.Check;
+import io.outboxcdc.router.internal.config.Placement;
+import io.outboxcdc.router.internal.config.RouterOption;
+import io.outboxcdc.router.internal.model.TopicName;
 import io.outboxcdc.router.internal.route.CloudEvents;
-import io.outboxcdc.router.internal.topic.TopicName;
 import io.outboxcdc.router.internal.topic.Topics;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -18,35 +21,27 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Finds options that are right by themselves and wrong together. Connect's validation calls a recommender with all
- * parsed values and takes a {@link ConfigException} out of it for an error of that option: the only place where a
- * transform can compare options before its task starts.
+ * Rejects options that conflict with each other. It is a recommender because that is the only hook in Connect's
+ * validation that receives all values. Connect reports a {@link ConfigException} as an error of the option.
  */
-final class Contradiction implements ConfigDef.Recommender {
+record OptionConflict(Check check, Function<Map<String, Object>, Optional<String>> problem)
+        implements ConfigDef.Recommender {
 
-    private static final Map<RouterOption, Contradiction> ALL = Map.of(
-            RouterOption.TOPIC_REPLACEMENT, new Contradiction(Check.ANY, Contradiction::inReplacement),
-            RouterOption.ALLOW_LIST, new Contradiction(Check.NAMES, Contradiction::inAllowList),
-            RouterOption.DEAD_LETTER_TOPIC, new Contradiction(Check.TOPIC, Contradiction::inDeadLetterTopic),
-            RouterOption.EVENT_TYPE_HEADER, new Contradiction(Check.HEADER, Contradiction::inEventTypeHeader),
-            RouterOption.PLACEMENTS, new Contradiction(Check.PLACEMENTS, Contradiction::inPlacements));
-
-    private final Check check;
-    private final Function<Map<String, Object>, Optional<String>> problem;
-
-    private Contradiction(Check check, Function<Map<String, Object>, Optional<String>> problem) {
-        this.check = check;
-        this.problem = problem;
-    }
+    private static final Map<RouterOption, Function<Map<String, Object>, Optional<String>>> ALL = Map.of(
+            RouterOption.TOPIC_REPLACEMENT, OptionConflict::inReplacement,
+            RouterOption.ALLOW_LIST, OptionConflict::inAllowList,
+            RouterOption.DEAD_LETTER_TOPIC, OptionConflict::inDeadLetterTopic,
+            RouterOption.EVENT_TYPE_HEADER, OptionConflict::inEventTypeHeader,
+            RouterOption.PLACEMENTS, OptionConflict::inPlacements);
 
     static ConfigDef.@Nullable Recommender recommenderOf(RouterOption option) {
-        return ALL.get(option);
+        return ALL.containsKey(option) ? new OptionConflict(option.kind.check(), ALL.get(option)) : null;
     }
 
     @Override
     public List<Object> validValues(String option, Map<String, Object> values) {
         Object value = values.get(option);
-        // Also called with a value that the option's own check has refused, and reported, already.
+        // Also called with values that the option's validator has already rejected.
         if (value != null && check.accepts(value)) {
             problem.apply(values).ifPresent(found -> {
                 throw new ConfigException(option, value, found);
@@ -68,7 +63,7 @@ final class Contradiction implements ConfigDef.Recommender {
         String replacement = text(values, RouterOption.TOPIC_REPLACEMENT);
         String fixedPart;
         try {
-            // An empty alternative in front matches at once with every group unset: what is left is the fixed text.
+            // A leading empty alternative matches with every group unset, which leaves the fixed text.
             fixedPart = Pattern.compile("|" + regex.get().pattern()).matcher("").replaceFirst(replacement);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             return Optional.of("accepted: a topic name with references to groups of " + RouterOption.TOPIC_REGEX.key
@@ -103,7 +98,7 @@ final class Contradiction implements ConfigDef.Recommender {
                         + RouterOption.TOPIC_REPLACEMENT.key + " cannot produce");
     }
 
-    /** The aggregate type whose topic would be this one, as far as the fixed text around a single group tells. */
+    /** The aggregate type that would be routed to this topic, if the replacement has at most one group. */
     private static Optional<String> typeOf(String topic, Map<String, Object> values) {
         String replacement = text(values, RouterOption.TOPIC_REPLACEMENT);
         Matcher reference = Topics.GROUP_REFERENCE.matcher(replacement);
@@ -112,7 +107,7 @@ final class Contradiction implements ConfigDef.Recommender {
         }
         String before = replacement.substring(0, reference.start());
         String after = replacement.substring(reference.end());
-        // Where the type alone is the topic, every name is some type's; then only the allow list or the row can tell.
+        // Without fixed text, any topic matches some type, so the conflict shows only in the allow list or a row.
         boolean alone = before.isEmpty() && after.isEmpty();
         boolean fits =
                 topic.length() > before.length() + after.length() && topic.startsWith(before) && topic.endsWith(after);

@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.header;
+package io.outboxcdc.router.internal.model;
 
 import java.util.Locale;
 
@@ -6,34 +6,30 @@ import java.util.Locale;
 public final class HeaderNames {
 
     public static final String ID = "id";
-    static final String TRACEPARENT = "traceparent";
-    static final String TRACESTATE = "tracestate";
-    static final String BAGGAGE = "baggage";
+    public static final String TRACEPARENT = "traceparent";
+    public static final String TRACESTATE = "tracestate";
+    public static final String BAGGAGE = "baggage";
     public static final String ERROR_REASON = "outbox.error.reason";
     public static final String ERROR_MESSAGE = "outbox.error.message";
     public static final String ERROR_COLUMN = "outbox.error.column";
     public static final String SOURCE_LSN = "outbox.source.lsn";
     public static final String SOURCE_TX = "outbox.source.tx";
 
-    private static final String OURS = "outbox.";
-    private static final String DEBEZIUMS = "__debezium.";
+    private static final String OUTBOX_PREFIX = "outbox.";
+    private static final String DEBEZIUM_PREFIX = "__debezium.";
 
     private HeaderNames() {}
 
-    /**
-     * Whether no header of a row may have this name. Consumers look headers up in their own ways, some without regard to
-     * case, so {@code ID} is as reserved as {@code id}.
-     */
+    /** Whether rows must not set this header. Ignores case, because some consumers do. */
     public static boolean isReserved(String name) {
-        return name.equalsIgnoreCase(ID) || startsWith(name, OURS) || startsWith(name, DEBEZIUMS);
+        return name.equalsIgnoreCase(ID) || startsWith(name, OUTBOX_PREFIX) || startsWith(name, DEBEZIUM_PREFIX);
     }
 
     /**
-     * Whether the name holds half of a surrogate pair, which JSON can escape and UTF-8 cannot write. The producer reckons with
-     * another length than it then writes, and the broker refuses the whole batch each time it comes. In a value it becomes a
-     * question mark.
+     * JSON can escape an unpaired surrogate, but UTF-8 cannot encode it. In a header name it makes the producer
+     * miscalculate the record's length, and the broker rejects the whole batch on every retry.
      */
-    static boolean hasHalfPair(String name) {
+    public static boolean hasUnpairedSurrogate(String name) {
         int character;
         for (int i = 0; i < name.length(); i += Character.charCount(character)) {
             character = name.codePointAt(i);
@@ -48,8 +44,8 @@ public final class HeaderNames {
         return !traceName(name).isEmpty();
     }
 
-    /** Which of the trace headers this name is, in any case; empty for others. */
-    static String traceName(String name) {
+    /** The lower-case name if this is a trace header, otherwise an empty string. */
+    public static String traceName(String name) {
         String trace = switch (name.length()) {
             case 11 -> TRACEPARENT;
             case 10 -> TRACESTATE;
@@ -60,7 +56,7 @@ public final class HeaderNames {
     }
 
     private static boolean startsWith(String name, String prefix) {
-        // Most names are told by their first character, and each header of each row comes by.
+        // Runs for every header of every row, and the first character rules out most names.
         return !name.isEmpty()
                 && Character.toLowerCase(name.charAt(0)) == prefix.charAt(0)
                 && name.regionMatches(true, 0, prefix, 0, prefix.length());

@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.topic;
+package io.outboxcdc.router.internal.model;
 
 /** Kafka's rule for topic names, as in {@code org.apache.kafka.common.internals.Topic}, which is not public API. */
 public final class TopicName {
@@ -15,7 +15,7 @@ public final class TopicName {
                 && name.chars().allMatch(TopicName::isLegal);
     }
 
-    static boolean isDots(String name) {
+    public static boolean isDots(String name) {
         return name.equals(".") || name.equals("..");
     }
 

@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.route;
+package io.outboxcdc.router.internal.model;
 
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;

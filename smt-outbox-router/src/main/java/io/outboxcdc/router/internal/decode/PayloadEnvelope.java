@@ -1,8 +1,8 @@
-package io.outboxcdc.router.internal.route;
+package io.outboxcdc.router.internal.decode;
 
 import io.outboxcdc.router.internal.BoundedCache;
-import io.outboxcdc.router.internal.decode.Column;
-import io.outboxcdc.router.internal.decode.OutboxTable;
+import io.outboxcdc.router.internal.config.Placement;
+import io.outboxcdc.router.internal.model.RecordSize;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -12,21 +12,15 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The structure that holds the payload and the columns that are placed beside it, in the stock router's form. Its schema
- * is remembered by all that shapes it: the aggregate type, the version and the payload's schema; the columns are those
- * of one table schema, to which this object belongs. Thread-safe.
- */
+/** Wraps the payload and the placed columns of one table schema in the stock router's envelope. Thread-safe. */
 public final class PayloadEnvelope {
 
-    public static final String PAYLOAD = "payload";
-
-    private static final int SCHEMAS_KEPT = 1_000;
+    private static final int CACHE_SIZE = 1_000;
 
     private final @Nullable String rowName;
     private final List<OutboxTable.PlacedColumn> placed;
     private final Optional<Column> version;
-    private final BoundedCache<Key, Schema> schemas = new BoundedCache<>(SCHEMAS_KEPT);
+    private final BoundedCache<Key, Schema> schemas = new BoundedCache<>(CACHE_SIZE);
 
     private record Key(String aggregateType, @Nullable Integer version, Schema payload) {}
 
@@ -41,28 +35,30 @@ public final class PayloadEnvelope {
         this.version = version;
     }
 
-    public Struct around(Schema payloadSchema, @Nullable Object payload, Struct row, String aggregateType) {
+    public Struct wrap(Schema payloadSchema, @Nullable Object payload, Struct row, String aggregateType) {
         Number number = (Number) version.map(column -> column.of(row)).orElse(null);
         Key key = new Key(aggregateType, number == null ? null : (Integer) number.intValue(), payloadSchema);
         Schema schema = schemas.get(key, this::schema);
         Struct value = new Struct(schema);
-        put(value, schema.field(PAYLOAD), payload);
+        put(value, schema.field(Placement.PAYLOAD), payload);
         for (OutboxTable.PlacedColumn one : placed) {
             put(value, schema.field(one.name()), one.column().of(row));
         }
         return value;
     }
 
-    static long sizeBesidePayload(Struct value) {
+    public static long sizeBesidePayload(Struct value) {
         long size = 0;
         for (Field field : value.schema().fields()) {
             size += RecordSize.of(field.name())
-                    + (field.name().equals(PAYLOAD) ? 0 : RecordSize.of(value.getWithoutDefault(field.name())));
+                    + (field.name().equals(Placement.PAYLOAD)
+                            ? 0
+                            : RecordSize.of(value.getWithoutDefault(field.name())));
         }
         return size;
     }
 
-    /** NULL is left as it is: put in, it would be refused for a column that has a default and no place for NULL. */
+    /** Skips null, which Struct rejects for a required column even if it has a default. */
     private static void put(Struct value, Field field, @Nullable Object content) {
         if (content != null) {
             value.put(field, content);
@@ -74,7 +70,7 @@ public final class PayloadEnvelope {
         if (key.version != null) {
             builder.version(key.version);
         }
-        builder.field(PAYLOAD, key.payload);
+        builder.field(Placement.PAYLOAD, key.payload);
         for (OutboxTable.PlacedColumn one : placed) {
             builder.field(one.name(), one.column().schema());
         }

@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.route;
+package io.outboxcdc.router.internal.model;
 
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Field;
@@ -16,11 +16,11 @@ public final class RecordSize {
 
     private static final int NUMBER = 8;
 
-    /** What a record spends on the lengths of a header's name and value: varints, of up to five bytes each. */
+    /** The lengths of a header's name and value: two varints of up to five bytes. */
     private static final int HEADER = 10;
 
-    /** UTF-8 writes the two halves of a pair, two characters in Java, as four bytes. */
-    private static final int MOST_BYTES_OF_A_CHARACTER = 3;
+    /** A four-byte UTF-8 sequence is two chars in Java. */
+    private static final int MAX_BYTES_PER_CHAR = 3;
 
     private RecordSize() {}
 
@@ -56,13 +56,13 @@ public final class RecordSize {
                 : NUMBER;
     }
 
-    /** An upper bound, for which no text is walked through. */
-    static long atMost(@Nullable Object value) {
-        return value instanceof String text ? (long) MOST_BYTES_OF_A_CHARACTER * text.length() : of(value);
+    /** An upper bound that avoids scanning strings. */
+    public static long atMost(@Nullable Object value) {
+        return value instanceof String text ? (long) MAX_BYTES_PER_CHAR * text.length() : of(value);
     }
 
-    /** An upper bound, for which no text is walked through. */
-    static long atMost(Headers headers) {
+    /** An upper bound that avoids scanning strings. */
+    public static long atMost(Headers headers) {
         long size = 0;
         for (Header header : headers) {
             size += atMost(header.key()) + atMost(header.value()) + HEADER;

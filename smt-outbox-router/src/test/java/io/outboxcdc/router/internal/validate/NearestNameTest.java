@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.config;
+package io.outboxcdc.router.internal.validate;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

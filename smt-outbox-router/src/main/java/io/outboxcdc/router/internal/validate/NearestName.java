@@ -1,16 +1,16 @@
-package io.outboxcdc.router.internal.config;
+package io.outboxcdc.router.internal.validate;
 
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds what was meant by a misspelt name. */
+/** Suggests a correction for a misspelled name. */
 final class NearestName {
 
     private NearestName() {}
 
-    /** The known name with the fewest letters to change, unless that is more than a third of the name. */
+    /** The known name with the smallest edit distance, unless more than a third of it differs. */
     static Optional<String> of(String name, Collection<String> known) {
         return known.stream()
                 .min(Comparator.comparingInt((String candidate) -> distance(name, candidate))

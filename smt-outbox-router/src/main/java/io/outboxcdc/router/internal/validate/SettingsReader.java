@@ -1,12 +1,12 @@
-package io.outboxcdc.router.internal.config;
+package io.outboxcdc.router.internal.validate;
 
-import io.debezium.config.CommonConnectorConfig.FieldNameAdjustmentMode;
-import io.debezium.schema.FieldNameSelector;
-import io.outboxcdc.router.internal.decode.MessageReader;
-import io.outboxcdc.router.internal.json.JsonExpansion;
-import io.outboxcdc.router.internal.json.ShapeFinder;
-import io.outboxcdc.router.internal.route.CloudEvents;
-import io.outboxcdc.router.internal.topic.Topics;
+import io.outboxcdc.router.internal.config.Check;
+import io.outboxcdc.router.internal.config.Choice;
+import io.outboxcdc.router.internal.config.Placement;
+import io.outboxcdc.router.internal.config.RouterOption;
+import io.outboxcdc.router.internal.config.Settings;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Width;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +21,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Reads the options of one transform into {@link Settings}, or reports everything that is wrong with them at once. */
+/** Parses the options of one transform into {@link Settings}, or reports all their errors together. */
 public final class SettingsReader {
 
-    /** Options of any transform that Connect itself acts on. */
-    private static final Set<String> CONNECTS = Set.of("type", "predicate", "negate", "plugin.version");
+    /** Options that Connect handles for every transform. */
+    private static final Set<String> CONNECT_OPTIONS = Set.of("type", "predicate", "negate", "plugin.version");
 
     private static final Map<String, RouterOption> RENAMED =
             Map.of("table.fields.additional.error.on.missing", RouterOption.MISSING_PLACED);
@@ -36,6 +36,27 @@ public final class SettingsReader {
     private SettingsReader(Set<String> given, Map<String, @Nullable Object> values) {
         this.given = given;
         this.values = values;
+    }
+
+    /** Creates the definition of all options. */
+    public static ConfigDef configDef() {
+        ConfigDef definition = new ConfigDef();
+        for (RouterOption option : RouterOption.values()) {
+            definition.define(
+                    option.key,
+                    option.kind.type(),
+                    option.kind.defaultValue(),
+                    option.kind.check(),
+                    option.importance,
+                    option.doc,
+                    option.group.title,
+                    definition.configKeys().size(),
+                    option.kind.isShort() ? Width.SHORT : Width.LONG,
+                    option.title,
+                    List.of(),
+                    OptionConflict.recommenderOf(option));
+        }
+        return definition;
     }
 
     /**
@@ -55,7 +76,7 @@ public final class SettingsReader {
         List<String> problems = new ArrayList<>();
         texts.keySet().forEach(name -> unknown(name).ifPresent(problems::add));
         Map<String, @Nullable Object> values = new HashMap<>();
-        for (ConfigValue value : RouterOption.configDef().validate(texts)) {
+        for (ConfigValue value : configDef().validate(texts)) {
             values.put(value.name(), value.value());
             problems.addAll(value.errorMessages());
         }
@@ -67,37 +88,37 @@ public final class SettingsReader {
         return new SettingsReader(texts.keySet(), values).settings();
     }
 
-    /** The value of an unknown option is not repeated: it may be a secret in the wrong place. */
+    /** Omits the value, which may be a misplaced secret. */
     private static Optional<String> unknown(String name) {
         List<String> known =
                 Arrays.stream(RouterOption.values()).map(option -> option.key).toList();
-        if (known.contains(name) || CONNECTS.contains(name)) {
+        if (known.contains(name) || CONNECT_OPTIONS.contains(name)) {
             return Optional.empty();
         }
-        Optional<String> meant =
+        Optional<String> suggestion =
                 Optional.ofNullable(RENAMED.get(name)).map(option -> option.key).or(() -> NearestName.of(name, known));
         return Optional.of("Unknown configuration " + name + ": there is no such option; "
-                + meant.map(nearest -> "did you mean " + nearest + "?")
+                + suggestion
+                        .map(nearest -> "did you mean " + nearest + "?")
                         .orElseGet(() -> "there are " + String.join(", ", known)));
     }
 
     private Settings settings() {
         Optional<String> typeHeader = text(RouterOption.EVENT_TYPE_HEADER);
         boolean cloudEvents = (Boolean) value(RouterOption.CLOUDEVENTS);
-        Settings.Columns columns = columns(typeHeader.isPresent() || cloudEvents);
-        String deadLetterTopic = required(RouterOption.DEAD_LETTER_TOPIC);
         return new Settings(
-                text(RouterOption.TABLES).map(TableFilter::of).orElse(TableFilter.EVERY_TABLE),
-                columns,
-                new Topics(
+                text(RouterOption.TABLES).map(Check::expressions).orElse(List.of()).stream()
+                        .map(table -> Pattern.compile(table, Pattern.CASE_INSENSITIVE))
+                        .toList(),
+                columns(typeHeader.isPresent() || cloudEvents),
+                new Settings.Routing(
                         Pattern.compile(required(RouterOption.TOPIC_REGEX)),
                         required(RouterOption.TOPIC_REPLACEMENT),
                         Set.copyOf(entries(RouterOption.ALLOW_LIST)),
-                        deadLetterTopic,
                         values.get(RouterOption.MAX_TOPICS.key) instanceof Integer max ? max : Integer.MAX_VALUE),
                 typeHeader,
                 Choice.parse(Choice.OnInvalidEvent.class, required(RouterOption.ON_INVALID)),
-                deadLetterTopic,
+                required(RouterOption.DEAD_LETTER_TOPIC),
                 (Integer) value(RouterOption.MAX_BYTES),
                 values.get(RouterOption.TOPIC_PARTITIONS.key) instanceof Integer partitions
                         ? partitions - 1
@@ -106,11 +127,12 @@ public final class SettingsReader {
                 Choice.parse(Choice.OnUpdate.class, required(RouterOption.ON_UPDATE)),
                 (Boolean) value(RouterOption.TOMBSTONES),
                 expansion(),
-                cloudEvents ? Optional.of(new CloudEvents(text(RouterOption.CLOUDEVENTS_SOURCE))) : Optional.empty(),
-                text(RouterOption.MESSAGE_PREFIX).map(prefix -> new MessageReader(prefix, columns)));
+                cloudEvents,
+                text(RouterOption.CLOUDEVENTS_SOURCE),
+                text(RouterOption.MESSAGE_PREFIX));
     }
 
-    private Optional<JsonExpansion> expansion() {
+    private Optional<Settings.Expansion> expansion() {
         if (!(Boolean) value(RouterOption.EXPAND_JSON)) {
             return Optional.empty();
         }
@@ -118,16 +140,11 @@ public final class SettingsReader {
                 text(RouterOption.NULL_MEMBERS).map(word -> Choice.parse(Choice.NullMembers.class, word));
         Optional<Choice.EmptyArrays> emptyArrays =
                 text(RouterOption.EMPTY_ARRAYS).map(word -> Choice.parse(Choice.EmptyArrays.class, word));
-        FieldNameSelector.FieldNamer<String> names = FieldNameSelector.defaultNonRelationalSelector(
-                FieldNameAdjustmentMode.parse(required(RouterOption.NAME_ADJUSTMENT))
-                        .createAdjuster());
-        return Optional.of(new JsonExpansion(
-                new ShapeFinder(
-                        nulls.isPresent(),
-                        nulls.equals(Optional.of(Choice.NullMembers.IGNORE)),
-                        emptyArrays.equals(Optional.of(Choice.EmptyArrays.IGNORE))),
-                required(RouterOption.PAYLOAD),
-                names::fieldNameFor));
+        return Optional.of(new Settings.Expansion(
+                nulls.isPresent(),
+                nulls.equals(Optional.of(Choice.NullMembers.IGNORE)),
+                emptyArrays.equals(Optional.of(Choice.EmptyArrays.IGNORE)),
+                required(RouterOption.NAME_ADJUSTMENT)));
     }
 
     private Settings.Columns columns(boolean withEventType) {
@@ -146,10 +163,10 @@ public final class SettingsReader {
                         == Choice.OnMissingColumn.IGNORE);
     }
 
-    /** The column that was named; where none was, the stock router's default and the spelling of the supplied table. */
-    private List<String> spellings(RouterOption option, String ours) {
+    /** The configured column, or else the stock router's default and the name in the supplied outbox table. */
+    private List<String> spellings(RouterOption option, String alternative) {
         String column = required(option);
-        return given.contains(option.key) ? List.of(column) : List.of(column, ours);
+        return given.contains(option.key) ? List.of(column) : List.of(column, alternative);
     }
 
     private List<String> entries(RouterOption option) {

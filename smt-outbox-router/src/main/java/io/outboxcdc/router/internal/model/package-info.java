@@ -1,0 +1,5 @@
+/** Names, limits and codes that the other packages share. Internal: may change in any release. */
+@NullMarked
+package io.outboxcdc.router.internal.model;
+
+import org.jspecify.annotations.NullMarked;
