@@ -2,6 +2,7 @@ package io.outboxcdc.relay.database;
 
 import io.outboxcdc.relay.change.ColumnType;
 import io.outboxcdc.relay.change.OutboxColumn;
+import io.outboxcdc.sql.TableName;
 
 import java.util.List;
 import java.util.StringJoiner;
@@ -31,13 +32,14 @@ final class BatchQuery {
     private BatchQuery() {}
 
     /** Parameters: those of {@code ofShard}, blocked types and ids if {@code withBlocked}, the row limit, the byte limit. */
-    static String sql(List<OutboxColumn> columns, String ofShard, boolean withBlocked, long fetchLimit) {
+    static String sql(
+            TableName table, List<OutboxColumn> columns, String ofShard, boolean withBlocked, long fetchLimit) {
         StringJoiner values = new StringJoiner(", ");
         StringJoiner sizes = new StringJoiner(", ");
         StringJoiner results = new StringJoiner(", ");
         StringJoiner estimate = new StringJoiner(" + ");
         for (int i = 0; i < columns.size(); i++) {
-            String name = quoted(columns.get(i).name());
+            String name = TableName.quote(columns.get(i).name());
             String cast = columns.get(i).type() == ColumnType.BYTES ? "" : "::text";
             values.add(name + " AS c" + i);
             estimate.add(ESTIMATE.formatted(name));
@@ -56,12 +58,8 @@ final class BatchQuery {
                     SELECT *, %s FROM (
                         SELECT *, sum(bytes) OVER (ORDER BY seq) - bytes AS bytes_before FROM (
                             SELECT seq, id::text AS event, %s AS of_type, %s AS of_id, attempts, created_at, %s AS bytes, %s
-                            FROM public.outbox WHERE %s%s ORDER BY seq LIMIT ?) AS next) AS counted
+                            FROM %s WHERE %s%s ORDER BY seq LIMIT ?) AS next) AS counted
                     WHERE bytes_before < ? OFFSET 0) AS measured
-                ORDER BY seq""".formatted(results, sizes, TYPE, ID, estimate, values, ofShard, notBlocked);
-    }
-
-    static String quoted(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
+                ORDER BY seq""".formatted(results, sizes, TYPE, ID, estimate, values, table.sql(), ofShard, notBlocked);
     }
 }

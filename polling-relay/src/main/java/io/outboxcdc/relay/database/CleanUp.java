@@ -22,13 +22,13 @@ public final class CleanUp {
     public int run() throws SQLException {
         // created_at has the index; a row that waited long is kept for the retention from its publication on.
         try (Connection connection = database.connect();
-                PreparedStatement delete =
-                        connection.prepareStatement(database.table().rewriteOutbox("""
-                        DELETE FROM public.outbox WHERE ctid = ANY (ARRAY(
-                            SELECT ctid FROM public.outbox
+                PreparedStatement delete = connection.prepareStatement(
+                        """
+                        DELETE FROM %1$s WHERE ctid = ANY (ARRAY(
+                            SELECT ctid FROM %1$s
                             WHERE created_at < now() - ? * interval '1 millisecond'
                                 AND published_at < now() - ? * interval '1 millisecond'
-                            ORDER BY created_at LIMIT ? FOR UPDATE SKIP LOCKED))"""))) {
+                            ORDER BY created_at LIMIT ? FOR UPDATE SKIP LOCKED))""".formatted(database.table().sql()))) {
             delete.setLong(1, retention.toMillis());
             delete.setLong(2, retention.toMillis());
             delete.setInt(3, batchRows);

@@ -65,42 +65,43 @@ public record OutboxLayout(
                         + ", which the relay cannot read; remove it from the columns option");
             }
         }
-        if (text(connection, table, "SELECT to_regclass('public.outbox_shard')::text")
-                .isEmpty()) {
+        if (types(connection, table.related("shard")).isEmpty()) {
             problems.add("there is no table " + table.related("shard") + "." + TO_DO);
         }
         if (!problems.isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(new OutboxLayout(
-                text(connection, table, "SELECT current_database()::text").orElseThrow(),
+                text(connection, "SELECT current_database()::text").orElseThrow(),
                 table,
                 countShards(connection, table),
                 columns,
                 isTakenOver(connection, table),
-                text(connection, table, "SELECT current_user::text").orElseThrow()));
+                text(connection, "SELECT current_user::text").orElseThrow()));
     }
 
     /** Whether new rows count as published from the start: see {@code sql/65_polling.sql}. */
     public static boolean isTakenOver(Connection connection, TableName table) throws SQLException {
-        return text(connection, table, """
+        return text(connection, """
                         SELECT 'yes' FROM pg_attribute
-                        WHERE attrelid = 'public.outbox'::regclass AND attname = 'published_at' AND atthasdef""").isPresent();
+                        WHERE attrelid = %s::regclass AND attname = 'published_at' AND atthasdef""".formatted(table.literal())).isPresent();
     }
 
     /** How many shards there are. */
     public static int countShards(Connection connection, TableName table) throws SQLException {
-        return Integer.parseInt(text(connection, table, "SELECT count(*)::text FROM public.outbox_shard")
+        return Integer.parseInt(text(
+                        connection,
+                        "SELECT count(*)::text FROM " + table.related("shard").sql())
                 .orElseThrow());
     }
 
     private static Map<String, String> types(Connection connection, TableName table) throws SQLException {
         Map<String, String> types = new LinkedHashMap<>();
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(table.rewriteOutbox("""
+                ResultSet row = statement.executeQuery("""
                         SELECT a.attname, t.typname FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
-                        WHERE a.attrelid = to_regclass('public.outbox') AND a.attnum > 0 AND NOT a.attisdropped
-                        ORDER BY a.attnum"""))) {
+                        WHERE a.attrelid = to_regclass(%s) AND a.attnum > 0 AND NOT a.attisdropped
+                        ORDER BY a.attnum""".formatted(table.literal()))) {
             while (row.next()) {
                 types.put(row.getString(1), row.getString(2));
             }
@@ -108,9 +109,9 @@ public record OutboxLayout(
         return types;
     }
 
-    private static Optional<String> text(Connection connection, TableName table, String query) throws SQLException {
+    private static Optional<String> text(Connection connection, String query) throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(table.rewriteOutbox(query))) {
+                ResultSet row = statement.executeQuery(query)) {
             return row.next() ? Optional.ofNullable(row.getString(1)) : Optional.empty();
         }
     }

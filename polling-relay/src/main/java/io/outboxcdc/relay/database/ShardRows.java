@@ -43,7 +43,8 @@ public final class ShardRows {
         this.shard = shard;
         this.columns = layout.columns();
         // As in the index: the number of shards is a literal there.
-        this.ofShard = "public.outbox_shard_of(aggregate_id, " + layout.shards() + ") = ? AND published_at IS NULL";
+        this.ofShard = table.related("shard_of").sql() + "(aggregate_id, " + layout.shards()
+                + ") = ? AND published_at IS NULL";
     }
 
     /**
@@ -55,8 +56,8 @@ public final class ShardRows {
      */
     public List<EventRow> read(Set<AggregateKey> blocked, int mostRows, long mostBytes, long fetchLimit)
             throws SQLException {
-        try (PreparedStatement read = connection.prepareStatement(
-                table.rewriteOutbox(BatchQuery.sql(columns, ofShard, !blocked.isEmpty(), fetchLimit)))) {
+        try (PreparedStatement read =
+                connection.prepareStatement(BatchQuery.sql(table, columns, ofShard, !blocked.isEmpty(), fetchLimit))) {
             int parameter = 0;
             read.setInt(++parameter, shard);
             if (!blocked.isEmpty()) {
@@ -83,11 +84,12 @@ public final class ShardRows {
      * @return how many were marked; none when the shard's last number is not the one before
      */
     public int mark(BatchNote note) throws SQLException {
-        try (PreparedStatement mark = connection.prepareStatement(table.rewriteOutbox("""
+        try (PreparedStatement mark =
+                connection.prepareStatement("""
                 WITH next AS (
-                    UPDATE public.outbox_shard SET batch = ? WHERE shard = ? AND batch = ? RETURNING shard)
-                UPDATE public.outbox SET published_at = clock_timestamp()
-                WHERE %s AND seq = ANY (?) AND EXISTS (SELECT FROM next)""".formatted(ofShard)))) {
+                    UPDATE %s SET batch = ? WHERE shard = ? AND batch = ? RETURNING shard)
+                UPDATE %s SET published_at = clock_timestamp()
+                WHERE %s AND seq = ANY (?) AND EXISTS (SELECT FROM next)""".formatted(table.related("shard").sql(), table.sql(), ofShard))) {
             mark.setLong(1, note.number());
             mark.setInt(2, shard);
             mark.setLong(3, note.number() - 1);
@@ -99,8 +101,8 @@ public final class ShardRows {
 
     /** The ids of those events of a batch that are not marked, in the order of their seqs. */
     public List<String> unmarked(BatchNote note) throws SQLException {
-        try (PreparedStatement unmarked = connection.prepareStatement(table.rewriteOutbox(
-                "SELECT id::text FROM public.outbox WHERE %s AND seq = ANY (?) ORDER BY seq".formatted(ofShard)))) {
+        try (PreparedStatement unmarked = connection.prepareStatement(
+                "SELECT id::text FROM %s WHERE %s AND seq = ANY (?) ORDER BY seq".formatted(table.sql(), ofShard))) {
             unmarked.setInt(1, shard);
             unmarked.setArray(2, numbers(note.seqs()));
             List<String> ids = new ArrayList<>();
@@ -115,8 +117,8 @@ public final class ShardRows {
 
     /** Publishing these failed once more. */
     public void countAttempt(List<Long> seqs) throws SQLException {
-        try (PreparedStatement count = connection.prepareStatement(table.rewriteOutbox(
-                "UPDATE public.outbox SET attempts = attempts + 1 WHERE %s AND seq = ANY (?)".formatted(ofShard)))) {
+        try (PreparedStatement count = connection.prepareStatement(
+                "UPDATE %s SET attempts = attempts + 1 WHERE %s AND seq = ANY (?)".formatted(table.sql(), ofShard))) {
             count.setInt(1, shard);
             count.setArray(2, numbers(seqs));
             count.executeUpdate();
@@ -125,8 +127,8 @@ public final class ShardRows {
 
     /** When the first unpublished event was written; empty when all are published. */
     public Optional<Instant> oldest() throws SQLException {
-        try (PreparedStatement oldest = connection.prepareStatement(table.rewriteOutbox(
-                "SELECT created_at FROM public.outbox WHERE %s ORDER BY seq LIMIT 1".formatted(ofShard)))) {
+        try (PreparedStatement oldest = connection.prepareStatement(
+                "SELECT created_at FROM %s WHERE %s ORDER BY seq LIMIT 1".formatted(table.sql(), ofShard))) {
             oldest.setInt(1, shard);
             try (ResultSet row = oldest.executeQuery()) {
                 return row.next()

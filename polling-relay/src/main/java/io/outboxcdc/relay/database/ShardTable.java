@@ -20,33 +20,34 @@ import java.util.Set;
 public final class ShardTable {
 
     private final Connection connection;
-    private final TableName table;
+    private final String shards;
+    private final String instances;
     private final String instance;
     private final Duration lease;
 
     /** For one instance, over a connection in auto-commit mode. */
     public ShardTable(Connection connection, TableName table, String instance, Duration lease) {
         this.connection = connection;
-        this.table = table;
+        this.shards = table.related("shard").sql();
+        this.instances = table.related("relay").sql();
         this.instance = instance;
         this.lease = lease;
     }
 
     /** Says that this instance is alive, and returns all that are. */
     public Set<String> join() throws SQLException {
-        try (PreparedStatement join = connection.prepareStatement(table.rewriteOutbox("""
-                INSERT INTO public.outbox_relay (instance, alive_until)
+        try (PreparedStatement join = connection.prepareStatement("""
+                INSERT INTO %s (instance, alive_until)
                 VALUES (?, clock_timestamp() + ? * interval '1 millisecond')
-                ON CONFLICT (instance) DO UPDATE SET alive_until = excluded.alive_until"""))) {
+                ON CONFLICT (instance) DO UPDATE SET alive_until = excluded.alive_until""".formatted(instances))) {
             join.setString(1, instance);
             join.setLong(2, lease.toMillis());
             join.executeUpdate();
         }
         Set<String> alive = new HashSet<>();
-        try (PreparedStatement others =
-                connection.prepareStatement(table.rewriteOutbox("""
-                WITH gone AS (DELETE FROM public.outbox_relay WHERE %1$s RETURNING instance)
-                SELECT instance FROM public.outbox_relay WHERE instance NOT IN (SELECT instance FROM gone)""".formatted(isOver("alive_until"))))) {
+        try (PreparedStatement others = connection.prepareStatement("""
+                WITH gone AS (DELETE FROM %1$s WHERE %2$s RETURNING instance)
+                SELECT instance FROM %1$s WHERE instance NOT IN (SELECT instance FROM gone)""".formatted(instances, isOver("alive_until")))) {
             others.setLong(1, lease.toMillis());
             try (ResultSet row = others.executeQuery()) {
                 while (row.next()) {
@@ -59,9 +60,9 @@ public final class ShardTable {
 
     /** Prolongs the leases of this instance and returns them. */
     public Set<Lease> renew() throws SQLException {
-        try (PreparedStatement renew = connection.prepareStatement(table.rewriteOutbox("""
-                UPDATE public.outbox_shard SET leased_until = clock_timestamp() + ? * interval '1 millisecond'
-                WHERE owner = ? RETURNING shard, epoch"""))) {
+        try (PreparedStatement renew = connection.prepareStatement("""
+                UPDATE %s SET leased_until = clock_timestamp() + ? * interval '1 millisecond'
+                WHERE owner = ? RETURNING shard, epoch""".formatted(shards))) {
             renew.setLong(1, lease.toMillis());
             renew.setString(2, instance);
             return new HashSet<>(leases(renew));
@@ -70,14 +71,13 @@ public final class ShardTable {
 
     /** Takes shards that nobody has a lease on. */
     public List<Lease> claim(int most) throws SQLException {
-        try (PreparedStatement claim =
-                connection.prepareStatement(table.rewriteOutbox("""
-                UPDATE public.outbox_shard SET owner = ?, epoch = epoch + 1,
+        try (PreparedStatement claim = connection.prepareStatement("""
+                UPDATE %1$s SET owner = ?, epoch = epoch + 1,
                     leased_until = clock_timestamp() + ? * interval '1 millisecond'
-                WHERE shard IN (SELECT shard FROM public.outbox_shard
-                    WHERE owner IS NULL OR %s
+                WHERE shard IN (SELECT shard FROM %1$s
+                    WHERE owner IS NULL OR %2$s
                     ORDER BY shard LIMIT ? FOR UPDATE SKIP LOCKED)
-                RETURNING shard, epoch""".formatted(isOver("leased_until"))))) {
+                RETURNING shard, epoch""".formatted(shards, isOver("leased_until")))) {
             claim.setString(1, instance);
             claim.setLong(2, lease.toMillis());
             claim.setLong(3, lease.toMillis());
@@ -95,8 +95,9 @@ public final class ShardTable {
 
     /** Gives a shard back, unless somebody else has it by now. */
     public static void release(Connection connection, TableName table, Lease lease) throws SQLException {
-        try (PreparedStatement release = connection.prepareStatement(table.rewriteOutbox("""
-                UPDATE public.outbox_shard SET owner = NULL, leased_until = NULL WHERE shard = ? AND epoch = ?"""))) {
+        try (PreparedStatement release =
+                connection.prepareStatement("""
+                UPDATE %s SET owner = NULL, leased_until = NULL WHERE shard = ? AND epoch = ?""".formatted(table.related("shard").sql()))) {
             release.setInt(1, lease.shard());
             release.setLong(2, lease.epoch());
             release.executeUpdate();
@@ -105,8 +106,8 @@ public final class ShardTable {
 
     /** This instance ends. */
     public void leave() throws SQLException {
-        try (PreparedStatement leave = connection.prepareStatement(
-                table.rewriteOutbox("DELETE FROM public.outbox_relay WHERE instance = ?"))) {
+        try (PreparedStatement leave =
+                connection.prepareStatement("DELETE FROM %s WHERE instance = ?".formatted(instances))) {
             leave.setString(1, instance);
             leave.executeUpdate();
         }
@@ -114,8 +115,8 @@ public final class ShardTable {
 
     /** The number of the last batch whose rows are marked; empty when the lease is over. */
     public static OptionalLong batch(Connection connection, TableName table, Lease lease) throws SQLException {
-        try (PreparedStatement batch = connection.prepareStatement(
-                table.rewriteOutbox("SELECT batch FROM public.outbox_shard WHERE shard = ? AND epoch = ?"))) {
+        try (PreparedStatement batch = connection.prepareStatement("SELECT batch FROM %s WHERE shard = ? AND epoch = ?"
+                .formatted(table.related("shard").sql()))) {
             batch.setInt(1, lease.shard());
             batch.setLong(2, lease.epoch());
             try (ResultSet row = batch.executeQuery()) {

@@ -48,21 +48,22 @@ public final class Sleep {
      * others have committed until now has to be looked for once more.
      */
     public boolean begin() throws SQLException {
-        asleep = ask("SELECT pg_try_advisory_lock(hashtext('public.outbox'), ?)");
+        asleep = ask("SELECT pg_try_advisory_lock(hashtext(?), ?)");
         return asleep;
     }
 
     /** Wakes up. Without effect when it is awake. */
     public void end() throws SQLException {
         if (asleep) {
-            ask("SELECT pg_advisory_unlock(hashtext('public.outbox'), ?)");
+            ask("SELECT pg_advisory_unlock(hashtext(?), ?)");
             asleep = false;
         }
     }
 
     private boolean ask(String question) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(table.rewriteOutbox(question))) {
-            statement.setInt(1, shard);
+        try (PreparedStatement statement = connection.prepareStatement(question)) {
+            statement.setString(1, table.relayLockKey());
+            statement.setInt(2, shard);
             try (ResultSet row = statement.executeQuery()) {
                 return row.next() && row.getBoolean(1);
             }

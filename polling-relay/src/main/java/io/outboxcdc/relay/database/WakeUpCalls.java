@@ -1,5 +1,6 @@
 package io.outboxcdc.relay.database;
 
+import io.outboxcdc.sql.TableName;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 import org.slf4j.Logger;
@@ -38,7 +39,7 @@ public final class WakeUpCalls implements Runnable, AutoCloseable {
         while (!closed) {
             try (Connection connection = database.connect();
                     Statement statement = connection.createStatement()) {
-                statement.execute("LISTEN " + BatchQuery.quoted(database.table().table()));
+                statement.execute("LISTEN " + TableName.quote(database.table().table()));
                 // What came while nobody listened.
                 wake.run();
                 listen(connection.unwrap(PGConnection.class));

@@ -3,7 +3,6 @@ package io.outboxcdc.relay.shard;
 import io.outboxcdc.relay.config.Configuration;
 import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.BatchNote;
-import io.outboxcdc.relay.core.BlockedAggregates;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.relay.database.Lease;
 import io.outboxcdc.relay.database.OutboxLayout;

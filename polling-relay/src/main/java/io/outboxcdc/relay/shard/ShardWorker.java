@@ -1,20 +1,17 @@
 package io.outboxcdc.relay.shard;
 
 import io.outboxcdc.relay.config.Configuration;
-import io.outboxcdc.relay.core.Backoff;
-import io.outboxcdc.relay.core.BlockedAggregates;
-import io.outboxcdc.relay.core.Pace;
 import io.outboxcdc.relay.database.Lease;
 import io.outboxcdc.relay.database.ShardTable;
 import io.outboxcdc.relay.database.Sleep;
 import io.outboxcdc.relay.serve.RelayMetric;
+import io.outboxcdc.sql.internal.Backoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -96,24 +93,25 @@ final class ShardWorker implements Runnable {
         try {
             while (!stopped) {
                 long begin = System.nanoTime();
-                try (Session session = open()) {
-                    if (session.isLost()) {
+                try (ShardSession session =
+                        ShardSession.open(context, lease, blocked).orElse(null)) {
+                    if (session == null) {
                         LOG.info("Shard {} was taken over by another instance", lease.shard());
                         return;
                     }
-                    publish(session.get());
+                    publish(session);
                 } catch (SQLException | RuntimeException | OutOfMemoryError e) {
                     if (stopped) {
                         return;
                     }
                     failuresWithoutProgress.incrementAndGet();
                     boolean lasted =
-                            System.nanoTime() - begin > AFTER_FAILURE.longest().toNanos();
+                            System.nanoTime() - begin > TimeUnit.MILLISECONDS.toNanos(AFTER_FAILURE.maxMillis());
                     failures = lasted ? 1 : failures + 1;
                     context.counts().add(RelayMetric.INTERRUPTIONS, 1);
                     context.topics().forget();
                     LOG.warn("Shard {} failed and will restart: {}", lease.shard(), e.toString());
-                    Thread.sleep(AFTER_FAILURE.after(failures).toMillis());
+                    Thread.sleep(AFTER_FAILURE.delayMillis(failures));
                 }
             }
         } catch (InterruptedException e) {
@@ -123,32 +121,10 @@ final class ShardWorker implements Runnable {
         }
     }
 
-    /** So that a lost lease and an open session can be told apart in one try. */
-    private record Session(Optional<ShardSession> session) implements AutoCloseable {
-
-        boolean isLost() {
-            return session.isEmpty();
-        }
-
-        ShardSession get() {
-            return session.orElseThrow();
-        }
-
-        @Override
-        public void close() throws SQLException {
-            if (session.isPresent()) {
-                session.get().close();
-            }
-        }
-    }
-
-    private Session open() throws SQLException {
-        return new Session(ShardSession.open(context, lease, blocked));
-    }
-
     private void publish(ShardSession session) throws SQLException, InterruptedException {
         Configuration.Pauses pauses = context.configuration().pauses();
-        Pace pace = new Pace(pauses.shortestPoll(), pauses.longestPoll());
+        int emptyPolls = 0;
+        Backoff idle = new Backoff(pauses.shortestPoll(), pauses.longestPoll());
         int backlog = context.configuration().batches().mostRows() / 2;
         while (!stopped) {
             // Before the read: a call that comes during it is for what it may not have seen.
@@ -157,14 +133,16 @@ final class ShardWorker implements Runnable {
             failuresWithoutProgress.set(0);
             blockedAggregates = session.blockedAggregates();
             if (found > 0) {
-                pace.busy();
+                emptyPolls = 0;
                 session.sleep().end();
                 if (found < backlog) {
                     // Kafka refuses a transaction while it completes the one before, and its client then waits 20 ms.
                     Thread.sleep(pauses.shortestPoll().toMillis());
                 }
             } else {
-                pause(session.sleep(), pace.idle(), pauses.shortestPoll());
+                // Capped against overflow; by then the delay is at its maximum.
+                emptyPolls = Math.min(emptyPolls + 1, Long.SIZE);
+                pause(session.sleep(), idle.delay(emptyPolls), pauses.shortestPoll());
             }
         }
     }
