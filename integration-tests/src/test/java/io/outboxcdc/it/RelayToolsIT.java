@@ -1,7 +1,7 @@
 package io.outboxcdc.it;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.AfterAll;

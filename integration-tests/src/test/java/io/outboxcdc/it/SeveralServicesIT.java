@@ -1,9 +1,9 @@
 package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.client.inbox.InboxConsumer;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;

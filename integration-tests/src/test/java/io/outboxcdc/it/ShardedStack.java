@@ -1,8 +1,8 @@
 package io.outboxcdc.it;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.LocalStack;

@@ -2,8 +2,8 @@ package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
 import org.junit.jupiter.api.AfterAll;

@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.metric.MaintenanceCounts;
+import io.outboxcdc.admin.internal.metric.Measurement;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.monitor.alert.AlertEngine;
-import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.metric.Measurement;
-import io.outboxcdc.monitor.metric.UpkeepCounts;
 
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ final class AlertDetails {
         this.writerAge = writerAge;
     }
 
-    AlertEngine.Details of(Snapshot snapshot, List<Measurement> measurements, Map<String, UpkeepCounts> upkeep) {
+    AlertEngine.Details of(Snapshot snapshot, List<Measurement> measurements, Map<String, MaintenanceCounts> upkeep) {
         SlotDetails slots = new SlotDetails(snapshot, measurements);
         DatabaseDetails databases = new DatabaseDetails(snapshot, upkeep, writerAge);
         ClusterDetails clusters = new ClusterDetails(snapshot);

@@ -1,13 +1,13 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.sample.Snapshot.ClusterStatus;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.metric.Metric;
 
 import java.util.ArrayList;
 import java.util.List;

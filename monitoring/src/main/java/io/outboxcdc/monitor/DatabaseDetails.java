@@ -1,5 +1,8 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.metric.MaintenanceCounts;
+import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
@@ -9,9 +12,6 @@ import io.outboxcdc.admin.internal.state.ServerFacts.Holder;
 import io.outboxcdc.admin.internal.state.StateFinding;
 import io.outboxcdc.admin.internal.state.WalHolder;
 import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.metric.Metric;
-import io.outboxcdc.monitor.metric.UpkeepCounts;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,10 +32,10 @@ final class DatabaseDetails {
             Metric.WAL_HELD_BY_OTHERS_BYTES);
 
     private final Snapshot snapshot;
-    private final Map<String, UpkeepCounts> upkeep;
+    private final Map<String, MaintenanceCounts> upkeep;
     private final Duration writerAge;
 
-    DatabaseDetails(Snapshot snapshot, Map<String, UpkeepCounts> upkeep, Duration writerAge) {
+    DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep, Duration writerAge) {
         this.snapshot = snapshot;
         this.upkeep = upkeep;
         this.writerAge = writerAge;
@@ -52,7 +52,7 @@ final class DatabaseDetails {
         return database.reading()
                 .reason()
                 .map(reason -> Words.sentence("The database is now unreadable: " + reason))
-                .orElseGet(() -> DatabaseEnd.of(rule, database, writerAge));
+                .orElseGet(() -> ResolvedDatabaseDetails.of(rule, database, writerAge));
     }
 
     private String found(AlertRule rule, DatabaseStatus database) {
@@ -81,7 +81,7 @@ final class DatabaseDetails {
         }
         if (rule == AlertRule.UPKEEP_FAILING) {
             Optional.ofNullable(upkeep.get(database.name()))
-                    .flatMap(UpkeepCounts::failure)
+                    .flatMap(MaintenanceCounts::failure)
                     .ifPresent(why -> sentences.add(Words.sentence("The last maintenance run failed: " + why)));
         }
         if (rule == AlertRule.INBOX_PARKED) {

@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.monitor.alert.AlertRule;
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.Program;

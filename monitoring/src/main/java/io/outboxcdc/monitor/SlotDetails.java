@@ -1,5 +1,8 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.metric.Measurement;
+import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.state.Failover;
@@ -10,9 +13,6 @@ import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.admin.internal.state.StateFinding;
 import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.metric.Measurement;
-import io.outboxcdc.monitor.metric.Metric;
 
 import java.util.ArrayList;
 import java.util.List;

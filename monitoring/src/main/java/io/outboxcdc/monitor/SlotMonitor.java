@@ -1,22 +1,22 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.metric.KafkaHistory;
+import io.outboxcdc.admin.internal.metric.Measurement;
+import io.outboxcdc.admin.internal.metric.Measurements;
+import io.outboxcdc.admin.internal.metric.UnresolvedWatch;
 import io.outboxcdc.admin.internal.sample.Sampler;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.sample.Sources;
 import io.outboxcdc.monitor.act.Actions;
 import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.AlertDispatcher;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.AlertmanagerReceiver;
-import io.outboxcdc.monitor.alert.Courier;
 import io.outboxcdc.monitor.alert.Delivery;
 import io.outboxcdc.monitor.alert.LogReceiver;
 import io.outboxcdc.monitor.alert.Receiver;
 import io.outboxcdc.monitor.alert.WebhookReceiver;
 import io.outboxcdc.monitor.config.Configuration;
-import io.outboxcdc.monitor.metric.KafkaWatch;
-import io.outboxcdc.monitor.metric.Measurement;
-import io.outboxcdc.monitor.metric.Measurements;
-import io.outboxcdc.monitor.metric.UnresolvedWatch;
 import io.outboxcdc.monitor.serve.Histories;
 import io.outboxcdc.monitor.serve.Manual;
 import io.outboxcdc.monitor.serve.Pages;
@@ -60,10 +60,10 @@ public final class SlotMonitor implements AutoCloseable {
     private final Sources sources;
     private final Sampler sampler;
     private final AlertEngine engine;
-    private final List<Courier> couriers = new ArrayList<>();
+    private final List<AlertDispatcher> couriers = new ArrayList<>();
     private final Actions actions;
     private final StateFile stateFile;
-    private final KafkaWatch watch = new KafkaWatch();
+    private final KafkaHistory watch = new KafkaHistory();
     private final Trends trends = new Trends();
     private final AlertDetails details;
     private final UpkeepSchedule upkeep;
@@ -109,7 +109,8 @@ public final class SlotMonitor implements AutoCloseable {
                 },
                 // What is told while the monitor ends is saved at its end.
                 new DiscardPolicy());
-        receivers.forEach(receiver -> couriers.add(new Courier(new Delivery(receiver, clock), this::toldSomething)));
+        receivers.forEach(
+                receiver -> couriers.add(new AlertDispatcher(new Delivery(receiver, clock), this::toldSomething)));
     }
 
     private void toldSomething() {
@@ -159,7 +160,7 @@ public final class SlotMonitor implements AutoCloseable {
             Thread.currentThread().interrupt();
             loop.shutdownNow();
         }
-        couriers.forEach(Courier::close);
+        couriers.forEach(AlertDispatcher::close);
         if (samples > 0) {
             save(clock.instant());
         }
@@ -181,7 +182,7 @@ public final class SlotMonitor implements AutoCloseable {
     }
 
     private Stream<Delivery> deliveries() {
-        return couriers.stream().map(Courier::delivery);
+        return couriers.stream().map(AlertDispatcher::delivery);
     }
 
     private void tick() {

@@ -7,13 +7,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.metric.KafkaHistory;
 import io.outboxcdc.admin.internal.sample.Sampler;
 import io.outboxcdc.admin.internal.state.TimeSeries;
 import io.outboxcdc.monitor.act.RestartPlan;
 import io.outboxcdc.monitor.alert.AlertEngine;
-import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.alert.Delivery;
-import io.outboxcdc.monitor.metric.KafkaWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +67,7 @@ final class StateFile {
             List<AlertEngine.Track> alerts,
             Map<String, Delivery.Saved> receivers,
             Map<String, RestartPlan> restarts,
-            Optional<KafkaWatch.Saved> kafka) {
+            Optional<KafkaHistory.Saved> kafka) {
 
         State(
                 Instant written,
@@ -75,7 +75,7 @@ final class StateFile {
                 List<AlertEngine.Track> alerts,
                 Map<String, Delivery.Saved> receivers,
                 Map<String, RestartPlan> restarts,
-                KafkaWatch.Saved kafka) {
+                KafkaHistory.Saved kafka) {
             this(FORM, Optional.of(written), samples, alerts, receivers, restarts, Optional.of(kafka));
         }
     }

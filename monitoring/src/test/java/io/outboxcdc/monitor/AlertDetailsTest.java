@@ -1,5 +1,8 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.metric.Measurement;
+import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
 import io.outboxcdc.admin.internal.sample.Snapshot;
@@ -12,9 +15,6 @@ import io.outboxcdc.admin.internal.state.SampleBuilder;
 import io.outboxcdc.admin.internal.state.StateDecision;
 import io.outboxcdc.admin.internal.state.Thresholds;
 import io.outboxcdc.monitor.alert.AlertEngine;
-import io.outboxcdc.monitor.alert.AlertRule;
-import io.outboxcdc.monitor.metric.Measurement;
-import io.outboxcdc.monitor.metric.Metric;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,12 +1,12 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.metric.KafkaHistory;
 import io.outboxcdc.admin.internal.sample.Sampler;
 import io.outboxcdc.admin.internal.state.KafkaFacts;
 import io.outboxcdc.monitor.act.RestartPlan;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.alert.Delivery;
-import io.outboxcdc.monitor.metric.KafkaWatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,7 +51,7 @@ class StateFileTest {
                 List.of(),
                 Map.of("log", Delivery.Saved.NONE),
                 Map.of("main/outbox", RestartPlan.NONE),
-                new KafkaWatch.Saved(
+                new KafkaHistory.Saved(
                         Map.of("shop/outbox", Instant.EPOCH),
                         Map.of("shop/outbox", new KafkaFacts(Optional.empty(), 2, Map.of(Instant.EPOCH, 2L))),
                         Map.of("shop/outbox", "5000")));
@@ -74,7 +74,7 @@ class StateFileTest {
                         List.of(),
                         Map.of("log", new Delivery.Saved(Map.of(), List.of(other, lost))),
                         Map.of(),
-                        new KafkaWatch().save()));
+                        new KafkaHistory().save()));
         Files.writeString(path, Files.readString(path).replace("LAG_HIGH", "OF_ANOTHER_VERSION"));
 
         assertThat(new StateFile(path).read())

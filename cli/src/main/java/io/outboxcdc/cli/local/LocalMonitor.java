@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.local;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.alert.Receiver;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.ConfigurationReader;

@@ -83,7 +83,14 @@ class OffsetReviewTest {
             String plugin, @Nullable Integer timeline, String slot, @Nullable String code) {
         Optional<Lsn> at = Optional.of(Lsn.parse("0/40"));
         StoredOffset offset = new StoredOffset(
-                at, at, at, Optional.empty(), Optional.ofNullable(timeline), Optional.empty(), Optional.empty());
+                at,
+                at,
+                at,
+                Optional.empty(),
+                Optional.ofNullable(timeline),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
         Reader reader = new Reader(
                 "orders",
                 "STOPPED",

@@ -1,9 +1,9 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;

@@ -1,11 +1,11 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.client.inbox.Inbox;
 import io.outboxcdc.client.inbox.InboxReceiver;
 import io.outboxcdc.client.inbox.RetryPolicy;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;

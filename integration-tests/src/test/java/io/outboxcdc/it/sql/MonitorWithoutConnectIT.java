@@ -2,8 +2,8 @@ package io.outboxcdc.it.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;

@@ -55,6 +55,14 @@ class ReshardIT extends EachPostgresVersion {
 
         assertThat(sharded.consume(slots(from))).containsExactlyInAnyOrderElementsOf(keys);
         assertThat(sharded.findings(slots(to)[0]))
+                .as("advanced, but not by a connector")
+                .contains("ERROR SHARD_CUTOVER_PENDING slot " + slots(from)[0]);
+        for (String slot : slots(from)) {
+            database.run(
+                    "UPDATE outbox_slot SET delivered_lsn = pg_current_wal_lsn(), delivered_at = now() WHERE slot_name = '"
+                            + slot + "'");
+        }
+        assertThat(sharded.findings(slots(to)[0]))
                 .hasSize(from)
                 .allMatch(found -> found.startsWith("WARNING SHARD_RETIRED"));
         assertThat(sharded.consume(slots(to)))

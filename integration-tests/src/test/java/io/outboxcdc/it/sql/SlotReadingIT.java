@@ -1,5 +1,7 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.admin.internal.state.SlotRegistration;
+
 import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.read.PostgresReader;
@@ -145,7 +147,7 @@ class SlotReadingIT extends EachPostgresVersion {
         assertThat(slot.isLost()).isFalse();
         assertThat(slot.unconfirmedBytes(facts.flushed())).isPositive();
         assertThat(slot.retainedBytes(facts.head())).isGreaterThanOrEqualTo(slot.unconfirmedBytes(facts.flushed()));
-        assertThat(slot.failover()).isEqualTo(version.isAtLeast(17));
+        assertThat(slot.slot().failover()).isEqualTo(version.isAtLeast(17));
         assertThat(requireNonNull(facts.publications().get("outbox")).oid()).isPresent();
         assertThat(facts.holders()).isNotEmpty();
         assertThat(state().state()).isEqualTo(SlotState.INACTIVE);
@@ -419,7 +421,7 @@ class SlotReadingIT extends EachPostgresVersion {
             assertThat(read().registered().values()).singleElement().matches(slot -> !slot.recovering());
 
             Sql.lockSession(recovery, "slot recover outbox");
-            assertThat(read().registered().values()).singleElement().matches(ServerFacts.Registration::recovering);
+            assertThat(read().registered().values()).singleElement().matches(SlotRegistration::recovering);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.outboxcdc.monitor.act;
 
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.metric.ActionCounts;
+import io.outboxcdc.admin.internal.metric.ActionCounts.Outcome;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.sample.Sources;
@@ -15,8 +17,6 @@ import io.outboxcdc.admin.internal.state.SlotFacts;
 import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.monitor.config.Configuration;
-import io.outboxcdc.monitor.metric.ActionCounts;
-import io.outboxcdc.monitor.metric.ActionCounts.Outcome;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +58,7 @@ public final class Actions {
     private final Map<String, Instant> heartbeats = new HashMap<>();
     private final Map<Outcome, Long> counts = new HashMap<>();
     private final Map<String, Long> restarts = new HashMap<>();
-    private final DebtNotes debts = new DebtNotes();
+    private final PendingReplayQueue debts = new PendingReplayQueue();
     private final SilentTasks silentTasks = new SilentTasks();
 
     @FunctionalInterface

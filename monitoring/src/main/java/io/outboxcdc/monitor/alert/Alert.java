@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.alert;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
+
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;

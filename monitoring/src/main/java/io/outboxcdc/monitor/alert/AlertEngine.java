@@ -1,6 +1,9 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.monitor.metric.Measurement;
+import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.alert.MeasurementIndex;
+import io.outboxcdc.admin.internal.alert.Subject;
+import io.outboxcdc.admin.internal.metric.Measurement;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -109,7 +112,7 @@ public final class AlertEngine {
 
     /** The alerts after a sample: those that go on, and once those that have just ended. */
     public List<Alert> evaluate(Instant now, List<Measurement> measurements, Details details) {
-        Measured measured = new Measured(measurements);
+        MeasurementIndex measured = new MeasurementIndex(measurements);
         List<Alert> alerts = new ArrayList<>();
         Map<String, Track> after = new LinkedHashMap<>();
         for (AlertRule rule : AlertRule.values()) {
@@ -164,7 +167,7 @@ public final class AlertEngine {
     }
 
     /** Nobody knows that it is well again, and what was found last stands. */
-    private static boolean isUnknown(Track track, Measured measured) {
+    private static boolean isUnknown(Track track, MeasurementIndex measured) {
         return track.rule()
                 .unknown()
                 .map(unread -> new Subject(track.labels()).meets(unread, measured))

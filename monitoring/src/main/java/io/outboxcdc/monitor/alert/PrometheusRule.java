@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.alert;
 
+import io.outboxcdc.admin.internal.alert.Severity;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

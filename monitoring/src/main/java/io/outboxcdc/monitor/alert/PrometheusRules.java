@@ -1,6 +1,8 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.monitor.metric.Metric;
+import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.alert.Severity;
+import io.outboxcdc.admin.internal.metric.Metric;
 
 import java.time.Duration;
 import java.util.ArrayList;

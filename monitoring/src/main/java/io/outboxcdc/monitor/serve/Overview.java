@@ -1,8 +1,11 @@
 package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.internal.alert.Severity;
 import io.outboxcdc.admin.internal.health.Health;
 import io.outboxcdc.admin.internal.health.Stage;
+import io.outboxcdc.admin.internal.metric.Measurement;
+import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
@@ -11,9 +14,6 @@ import io.outboxcdc.admin.internal.state.Observation;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.alert.Severity;
-import io.outboxcdc.monitor.metric.Measurement;
-import io.outboxcdc.monitor.metric.Metric;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.metric.Measurement;
+import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot.ClusterStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
@@ -17,8 +19,6 @@ import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.ServerFacts.Holder;
 import io.outboxcdc.admin.internal.state.TimeSeries.Point;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.metric.Measurement;
-import io.outboxcdc.monitor.metric.Metric;
 
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.serve;
 
+import io.outboxcdc.admin.internal.metric.Measurement;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.metric.Measurement;
 
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor.upkeep;
 
+import io.outboxcdc.admin.internal.metric.MaintenanceCounts;
 import io.outboxcdc.client.inbox.InboxRetention;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
-import io.outboxcdc.monitor.metric.UpkeepCounts;
 import io.outboxcdc.sql.TableName;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.slf4j.Logger;
@@ -34,7 +34,7 @@ public final class UpkeepSchedule implements AutoCloseable {
     private static final int ANSWER_SECONDS = 600;
 
     private final List<UpkeepTarget> targets;
-    private final Map<String, UpkeepCounts> counts = new ConcurrentHashMap<>();
+    private final Map<String, MaintenanceCounts> counts = new ConcurrentHashMap<>();
     private final ScheduledExecutorService threads;
 
     /** Upkeep of these databases; nothing is done before {@link #start}. */
@@ -56,10 +56,10 @@ public final class UpkeepSchedule implements AutoCloseable {
     }
 
     /** What became of it, by database. */
-    public Map<String, UpkeepCounts> counts() {
-        Map<String, UpkeepCounts> now = new LinkedHashMap<>();
+    public Map<String, MaintenanceCounts> counts() {
+        Map<String, MaintenanceCounts> now = new LinkedHashMap<>();
         for (UpkeepTarget target : targets) {
-            now.put(target.database(), counts.getOrDefault(target.database(), UpkeepCounts.NONE));
+            now.put(target.database(), counts.getOrDefault(target.database(), MaintenanceCounts.NONE));
         }
         return now;
     }
@@ -81,13 +81,15 @@ public final class UpkeepSchedule implements AutoCloseable {
         try {
             outboxes(target);
             inbox(target);
-            counts.merge(target.database(), UpkeepCounts.NONE.afterDone(), (before, one) -> before.afterDone());
+            counts.merge(target.database(), MaintenanceCounts.NONE.afterDone(), (before, one) -> before.afterDone());
         } catch (SQLException | RuntimeException e) {
             // Whatever it is: a scheduled task that throws is never run again.
             String why = String.valueOf(e.getMessage());
             LOG.warn("The {} failed: {}", target, why);
             counts.merge(
-                    target.database(), UpkeepCounts.NONE.afterFailed(why), (before, one) -> before.afterFailed(why));
+                    target.database(),
+                    MaintenanceCounts.NONE.afterFailed(why),
+                    (before, one) -> before.afterFailed(why));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.alert;
 
 import com.sun.net.httpserver.HttpServer;
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;

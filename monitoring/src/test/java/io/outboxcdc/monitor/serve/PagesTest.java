@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.serve;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
 import io.outboxcdc.admin.internal.sample.Snapshot;
@@ -9,7 +10,6 @@ import io.outboxcdc.admin.internal.state.OutboxFacts.Partition;
 import io.outboxcdc.admin.internal.state.SampleBuilder;
 import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.admin.internal.state.StateFinding;
-import io.outboxcdc.monitor.alert.AlertRule;
 import io.outboxcdc.service.Answer;
 import org.junit.jupiter.api.Test;
 

@@ -59,7 +59,7 @@ public final class CatalogReader {
 
     /** The slot with this name, in any database of the server. */
     public Optional<ReplicationSlot> slot(String name) throws SQLException {
-        return queries.first(ReplicationSlot.SQL, ReplicationSlot::of, name);
+        return queries.first(ReplicationSlot.QUERY + "WHERE s.slot_name = ?", ReplicationSlot::of, name);
     }
 
     /** The tables whose rows are meant to become events, whether or not they are published. */
@@ -76,6 +76,17 @@ public final class CatalogReader {
     /** The columns of any relation, including a view or a single partition. */
     public List<Column> columns(long oid) throws SQLException {
         return queries.list(with + CatalogSql.COLUMNS, CatalogReader::column, "", new long[] {oid});
+    }
+
+    /** Whether the table exists and this role may select all its columns. */
+    public boolean isReadable(TableId id) throws SQLException {
+        return queries.first(CatalogSql.READABLE, row -> true, id.schema(), id.name())
+                .isPresent();
+    }
+
+    /** The tables that were added to a publication by name. */
+    public List<TableId> publishedTables(String publication) throws SQLException {
+        return queries.list(CatalogSql.PUBLISHED, row -> new TableId(row.getString(1), row.getString(2)), publication);
     }
 
     /** Whether the table exists and the polling relay publishes it. */

@@ -12,6 +12,16 @@ final class CatalogSql {
             FROM pg_roles r WHERE r.rolname = ?
             """;
 
+    static final String READABLE = """
+            SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+            WHERE n.nspname = ? AND c.relname = ? AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
+            """;
+
+    static final String PUBLISHED = """
+            SELECT nspname, relname FROM pg_publication p JOIN pg_publication_rel ON prpubid = p.oid
+            JOIN pg_class c ON c.oid = prrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE pubname = ? ORDER BY c.oid
+            """;
+
     static final String PUBLICATION = """
             SELECT p.oid, p.pubviaroot, p.puballtables OR EXISTS (SELECT FROM schemas) AS wildcard,
                 ARRAY(SELECT o FROM unnest('{insert,update,delete,truncate}'::text[]) o

@@ -24,16 +24,15 @@ public record ReplicationSlot(
         Optional<LogSequenceNumber> restart,
         Optional<LogSequenceNumber> confirmed) {
 
-    /** Through JSON, columns that an older server lacks read as NULL. */
-    static final String SQL = """
+    /** Selects all slots for {@link #of}, with the other columns of the view. Those that an older server lacks are NULL. */
+    public static final String QUERY = """
             SELECT coalesce(s.plugin, '') AS plugin, coalesce(s.database, '') AS database, s.active_pid,
                 concat_ws(', ', 'pid ' || s.active_pid, 'role ' || a.usename, 'application ' || nullif(a.application_name, ''),
                     'from ' || host(a.client_addr)) AS client,
-                coalesce(s.wal_status, '') AS wal_status, j ->> 'invalidation_reason' IS NOT NULL AS invalidated,
+                coalesce(s.wal_status, '') AS wal_status, j ->> 'invalidation_reason' AS invalidation_reason,
                 j ->> 'conflicting' AS conflicting, j ->> 'failover' AS failover, j ->> 'synced' AS synced,
-                s.restart_lsn, s.confirmed_flush_lsn
+                s.restart_lsn, s.confirmed_flush_lsn, s.slot_name, s.safe_wal_size, s.catalog_xmin
             FROM pg_replication_slots s CROSS JOIN to_jsonb(s) j LEFT JOIN pg_stat_activity a ON a.pid = s.active_pid
-            WHERE s.slot_name = ?
             """;
 
     /** Whether a slot can never be read again. PostgreSQL 16 added {@code conflicting}, 17 {@code invalidation_reason}. */
@@ -45,13 +44,17 @@ public record ReplicationSlot(
         return !plugin.isEmpty();
     }
 
-    static ReplicationSlot of(ResultSet row) throws SQLException {
+    /** Maps a row of {@link #QUERY}. */
+    public static ReplicationSlot of(ResultSet row) throws SQLException {
         return new ReplicationSlot(
                 row.getString("plugin"),
                 row.getString("database"),
                 Queries.text(row, "active_pid").map(Integer::valueOf),
                 row.getString("client"),
-                isLost(row.getString("wal_status"), row.getBoolean("invalidated"), row.getBoolean("conflicting")),
+                isLost(
+                        row.getString("wal_status"),
+                        row.getString("invalidation_reason") != null,
+                        row.getBoolean("conflicting")),
                 row.getBoolean("failover"),
                 row.getBoolean("synced"),
                 Queries.text(row, "restart_lsn").map(LogSequenceNumber::valueOf),

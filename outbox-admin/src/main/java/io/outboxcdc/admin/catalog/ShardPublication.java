@@ -20,7 +20,7 @@ public record ShardPublication(
         /** Takes no rows yet. */
         PREPARED,
         OPEN,
-        /** Takes no more rows, and its slot has not confirmed the last ones. */
+        /** Takes no more rows, and the last ones are not known to be delivered. */
         DRAINING,
         DRAINED
     }

@@ -3,6 +3,7 @@ package io.outboxcdc.admin.catalog;
 import io.outboxcdc.admin.catalog.ShardPublication.Phase;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
+import org.postgresql.replication.LogSequenceNumber;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -19,14 +20,10 @@ import java.util.Set;
 public record ShardReader(Connection connection) {
 
     private static final String PUBLICATIONS = """
-            SELECT pubname, usable, s.active, m.schemas, m.tables, m.filters,
-                CASE WHEN note = 'resharding: prepared' THEN 'PREPARED' WHEN closed_at IS NULL THEN 'OPEN'
-                    WHEN s.confirmed_flush_lsn >= closed_at THEN 'DRAINED' ELSE 'DRAINING' END AS phase
+            SELECT pubname, m.schemas, m.tables, m.filters, note = 'resharding: prepared' AS prepared, closed_at
             FROM pg_publication p
             CROSS JOIN obj_description(p.oid, 'pg_publication') AS note
             CROSS JOIN CAST(substring(note FROM '^resharding: closed at ([0-9A-F]+/[0-9A-F]+)$') AS pg_lsn) AS closed_at
-            LEFT JOIN pg_replication_slots s ON s.slot_name = pubname AND s.database = current_database()
-            CROSS JOIN coalesce(s.wal_status <> 'lost' AND to_jsonb(s) ->> 'invalidation_reason' IS NULL, false) AS usable
             CROSS JOIN LATERAL (
                 SELECT coalesce(array_agg(nspname::text), '{}') AS schemas, coalesce(array_agg(relname::text), '{}') AS tables,
                     coalesce(array_agg(CASE WHEN prqual IS NULL THEN 'true'
@@ -40,6 +37,20 @@ public record ShardReader(Connection connection) {
             WHERE pubname = ANY (?) ORDER BY length(pubname), pubname
             """;
 
+    /** A slot can be advanced without delivering, so its position counts only while a connector streams it, or has already followed it. */
+    private static final String DELIVERED = """
+            SELECT (j ->> 'owes_events')::boolean IS NOT TRUE AND (
+                (j ->> 'delivered_at')::timestamptz > registered_at AND (j ->> 'delivered_lsn')::pg_lsn >= closed_at
+                OR confirmed AND (
+                    EXISTS (SELECT FROM pg_replication_slots s JOIN pg_stat_replication ON pid = active_pid
+                        WHERE s.slot_name = r.slot_name AND application_name <> 'Outbox continuity check')
+                    OR (SELECT bool_and(confirmed_flush_lsn > closed_at)
+                        FROM pg_replication_slots s JOIN pg_publication p ON pubname = s.slot_name
+                        WHERE regexp_replace(pubname, '_[0-9]+_of_[0-9]+$', '') = base
+                            AND coalesce(obj_description(p.oid, 'pg_publication'), '') !~ '^resharding: ')))
+            FROM %s r, to_jsonb(r) j, (SELECT ?::pg_lsn, ?::boolean, ?::text) AS given (closed_at, confirmed, base) WHERE slot_name = ?
+            """;
+
     /** The publications of the pipeline that a slot or publication belongs to; empty if it has no shards. */
     public List<ShardPublication> publications(String name) throws SQLException {
         Queries queries = new Queries(connection);
@@ -51,7 +62,7 @@ public record ShardReader(Connection connection) {
                 || connection.getMetaData().getDatabaseMajorVersion() < 15) {
             return List.of();
         }
-        return queries.list(PUBLICATIONS, ShardReader::publication, (Object)
+        return queries.list(PUBLICATIONS, this::publication, (Object)
                 shards.stream().map(Shard::slot).toArray(String[]::new));
     }
 
@@ -92,7 +103,7 @@ public record ShardReader(Connection connection) {
         return lost;
     }
 
-    private static ShardPublication publication(ResultSet row) throws SQLException {
+    private ShardPublication publication(ResultSet row) throws SQLException {
         List<String> schemas = Queries.texts(row, "schemas");
         List<String> tables = Queries.texts(row, "tables");
         List<String> conditions = Queries.texts(row, "filters");
@@ -104,11 +115,45 @@ public record ShardReader(Connection connection) {
                     Optional.of(conditions.get(i)).filter(text -> !text.isEmpty()),
                     (one, other) -> Optional.of("true"));
         }
+        Shard shard = Shard.of(row.getString("pubname"));
+        String database = connection.getCatalog();
+        Optional<ReplicationSlot> usable = new CatalogReader(connection)
+                .slot(shard.slot())
+                .filter(slot -> !slot.lost() && slot.database().equals(database));
+        String closedAt = row.getString("closed_at");
+        Phase phase = row.getBoolean("prepared") ? Phase.PREPARED : Phase.OPEN;
+        if (closedAt != null) {
+            phase = isDrained(shard, usable, closedAt, filters.keySet()) ? Phase.DRAINED : Phase.DRAINING;
+        }
         return new ShardPublication(
-                Shard.of(row.getString("pubname")),
-                Phase.valueOf(row.getString("phase")),
+                shard,
+                phase,
                 filters,
-                row.getBoolean("usable"),
-                row.getBoolean("active"));
+                usable.isPresent(),
+                usable.flatMap(ReplicationSlot::activePid).isPresent());
+    }
+
+    /** The rule by which the tasks of the new shards start. Without access to the registry, the slot's position decides. */
+    private boolean isDrained(Shard shard, Optional<ReplicationSlot> slot, String closedAt, Set<TableId> tables)
+            throws SQLException {
+        boolean confirmed = slot.flatMap(ReplicationSlot::confirmed)
+                .filter(position -> position.compareTo(LogSequenceNumber.valueOf(closedAt)) >= 0)
+                .isPresent();
+        for (TableId table : tables) {
+            TableId registry = new TableId(table.schema(), table.name() + "_slot");
+            if (new CatalogReader(connection).isReadable(registry)) {
+                // The operator unregisters a lost slot after replaying its events.
+                return new Queries(connection)
+                        .first(
+                                DELIVERED.formatted(registry.sql()),
+                                row -> row.getBoolean(1),
+                                closedAt,
+                                confirmed,
+                                shard.base(),
+                                shard.slot())
+                        .orElse(confirmed || slot.isEmpty());
+            }
+        }
+        return confirmed;
     }
 }

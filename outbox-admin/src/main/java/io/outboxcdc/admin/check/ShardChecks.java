@@ -143,7 +143,8 @@ record ShardChecks(Pipeline pipeline, Facts facts, Shard own, Findings out) {
         } else if (found.phase() == Phase.DRAINING && ownIsOpen) {
             slot.error(
                     Checks.CUTOVER_PENDING,
-                    slot.object() + " has not confirmed its last events, and the new shards would overtake them",
+                    slot.object()
+                            + " is not known to have delivered its last events, and the new shards would overtake them",
                     found.slotUsable() ? "Let its connector run, and retry." : "That slot is lost. " + GUIDE);
         } else if (found.phase() == Phase.PREPARED) {
             slot.errorIf(

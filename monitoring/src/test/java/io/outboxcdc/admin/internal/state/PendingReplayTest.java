@@ -44,7 +44,7 @@ class PendingReplayTest {
                 named(
                         "the publication was made anew before the slot",
                         registered().publicationMadeAnew(1)),
-                named("it is noted", moved().owesEvents()),
+                named("it is noted", moved().replayPending()),
                 named("the events were sent again", moved().registered(0)),
                 named("the server is a standby", moved().inRecovery()),
                 named("the connector reads another slot", moved().config(Map.of("slot.name", "another"))),
@@ -59,7 +59,7 @@ class PendingReplayTest {
         SampleBuilder stopped = moved().connector("STOPPED", "UNASSIGNED");
 
         assertThat(Gap.unattended(stopped.recovering().build())).isEmpty();
-        assertThat(Gap.unattended(stopped.owesEvents().build())).isPresent();
+        assertThat(Gap.unattended(stopped.replayPending().build())).isPresent();
         assertThat(Gap.unattended(moved().recovering().build())).isPresent();
     }
 

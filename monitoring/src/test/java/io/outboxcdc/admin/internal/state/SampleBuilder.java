@@ -2,6 +2,7 @@ package io.outboxcdc.admin.internal.state;
 
 import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.catalog.ServerSettings;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
@@ -14,6 +15,7 @@ import io.outboxcdc.admin.internal.state.SlotFacts.Walsender;
 import io.outboxcdc.admin.internal.state.SlotMemory.PublicationId;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
+import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -68,7 +70,7 @@ public final class SampleBuilder {
     private Optional<String> connectDown = Optional.empty();
     private Map<String, String> config = Map.of("heartbeat.action.query", "SELECT 1");
     private OptionalLong offsetAgainstHead = OptionalLong.of(0);
-    private Optional<ServerFacts.Registration> registered = Optional.empty();
+    private Optional<SlotRegistration> registered = Optional.empty();
     private Optional<Reading<KafkaFacts>> kafka = Optional.empty();
     private Optional<String> serverChange = Optional.empty();
     private Duration standstill = Duration.ZERO;
@@ -387,19 +389,22 @@ public final class SampleBuilder {
 
     /** The same, and when. */
     public SampleBuilder registered(long bytesAgo, Instant at) {
-        registered = Optional.of(new ServerFacts.Registration(new Lsn(head - bytesAgo), at, false, false));
+        registered = Optional.of(
+                new SlotRegistration("outbox", new Lsn(head - bytesAgo), at, false, false, Optional.empty(), false));
         return this;
     }
 
     /** The registration says that events have to be sent again. */
-    public SampleBuilder owesEvents() {
-        registered = registered.map(known -> new ServerFacts.Registration(known.position(), known.at(), true, false));
+    public SampleBuilder replayPending() {
+        registered = registered.map(known ->
+                new SlotRegistration("outbox", known.position(), known.at(), true, false, Optional.empty(), false));
         return this;
     }
 
     /** A recovery is running. */
     public SampleBuilder recovering() {
-        registered = registered.map(known -> new ServerFacts.Registration(known.position(), known.at(), true, true));
+        registered = registered.map(known ->
+                new SlotRegistration("outbox", known.position(), known.at(), true, true, Optional.empty(), false));
         return this;
     }
 
@@ -471,16 +476,21 @@ public final class SampleBuilder {
     SlotFacts slot() {
         return new SlotFacts(
                 "outbox",
-                "shop",
-                active,
+                new ReplicationSlot(
+                        "pgoutput",
+                        "shop",
+                        active ? Optional.of(walsenderPid) : Optional.empty(),
+                        "",
+                        ReplicationSlot.isLost(walStatus, invalidation.isPresent(), false),
+                        failover,
+                        false,
+                        Optional.of(LogSequenceNumber.valueOf(head - restartBehind)),
+                        Optional.of(LogSequenceNumber.valueOf(head - confirmedBehind))),
                 walStatus,
-                Optional.of(new Lsn(head - restartBehind)),
-                Optional.of(new Lsn(head - confirmedBehind)),
                 safeWalSize,
                 10,
                 invalidation,
                 false,
-                failover,
                 active
                         ? Optional.of(new Walsender(
                                 walsenderPid,
@@ -546,6 +556,7 @@ public final class SampleBuilder {
                         Optional.empty(),
                         Optional.empty(),
                         offsetTimeline,
+                        Optional.empty(),
                         Optional.empty(),
                         Optional.empty()));
         Map<String, String> settings = new HashMap<>(config);

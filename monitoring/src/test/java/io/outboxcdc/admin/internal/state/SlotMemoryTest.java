@@ -201,7 +201,7 @@ class SlotMemoryTest {
         moved.after(remember(stopped, LATER, moved, Optional.empty()).mismatch());
 
         assertThat(moved.build().mismatch().gap()).isEmpty();
-        assertThat(moved.owesEvents().build().mismatch().gap()).isPresent();
+        assertThat(moved.replayPending().build().mismatch().gap()).isPresent();
         assertThat(moved.registered(14 * MB).build().mismatch().gap()).isPresent();
     }
 

@@ -189,7 +189,8 @@ public final class ConnectReader {
                 divergence(json),
                 Optional.of(json.path("delivery_guard"))
                         .filter(JsonNode::isBoolean)
-                        .map(JsonNode::asBoolean));
+                        .map(JsonNode::asBoolean),
+                Optional.ofNullable(json.path("outbox_system_id").textValue()));
     }
 
     private static Optional<Divergence> divergence(JsonNode json) {

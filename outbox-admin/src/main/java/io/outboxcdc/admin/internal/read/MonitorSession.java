@@ -38,7 +38,7 @@ record MonitorSession(Connection connection, boolean pooled) {
         }
     }
 
-    <T> T read(KeptConnection.Query<T> query) throws SQLException {
+    <T> T read(ReconnectingSession.Query<T> query) throws SQLException {
         if (!pooled) {
             return query.on(connection);
         }

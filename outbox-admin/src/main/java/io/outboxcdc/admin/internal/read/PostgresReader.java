@@ -36,7 +36,7 @@ public final class PostgresReader implements AutoCloseable {
     private static final int TABLE_SIZES_EVERY = 12;
 
     private final DatabaseTarget target;
-    private final KeptConnection connection;
+    private final ReconnectingSession connection;
     private final List<StandbyReader> standbys;
     private final Replies replies = new Replies();
     private final Map<String, OutboxFacts> outboxes = new HashMap<>();
@@ -50,7 +50,7 @@ public final class PostgresReader implements AutoCloseable {
         this.target = target;
         this.capabilities = new Capabilities(target.name());
         this.publications = new Publications(target.slots());
-        this.connection = new KeptConnection(target.jdbcUrl(), target);
+        this.connection = new ReconnectingSession(target.jdbcUrl(), target);
         this.standbys = target.standbyUrls().stream()
                 .map(url -> new StandbyReader(url, target))
                 .toList();

@@ -14,10 +14,11 @@ import io.outboxcdc.admin.internal.state.RelayFacts;
 import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.ServerFacts.Holder;
 import io.outboxcdc.admin.internal.state.ServerFacts.OpenWriter;
-import io.outboxcdc.admin.internal.state.ServerFacts.Registration;
 import io.outboxcdc.admin.internal.state.ServerFacts.StandbySlot;
 import io.outboxcdc.admin.internal.state.ServerFacts.Wal;
 import io.outboxcdc.admin.internal.state.SlotFacts;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
@@ -58,9 +59,9 @@ final class ServerReading {
     ServerFacts read(Publications source, Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay)
             throws SQLException {
         // First, so that a fault is never taken for one of the registration that has mended it meanwhile.
-        Map<String, Registration> registered = registered(source);
+        Map<String, SlotRegistration> registered = registered(source);
         // The slots before the heads: a slot that is read first can only be behind them.
-        List<SlotRows.Row> rows = slots();
+        List<SlotFacts> rows = slots();
         Wal wal = wal();
         List<OpenWriter> writers = writers();
         Map<String, PublicationFacts> publications = source.read(connection);
@@ -94,24 +95,14 @@ final class ServerReading {
         }
     }
 
-    private Map<String, Registration> registered(Publications source) throws SQLException {
-        Map<String, Registration> slots = new HashMap<>();
+    private Map<String, SlotRegistration> registered(Publications source) throws SQLException {
+        Map<String, SlotRegistration> slots = new HashMap<>();
         for (ExpectedSlot expected : target.slots()) {
             TableName table = source.table(expected);
-            if (new TableReading(connection).isReadable(table.related("slot"))) {
-                queries.first(table.rewriteOutbox(ServerSql.REGISTERED), ServerReading::registration, expected.slot())
-                        .ifPresent(found -> slots.put(expected.slot(), found));
-            }
+            SlotRegistrations.read(connection, new TableId(table.schema(), table.table()), expected.slot())
+                    .ifPresent(found -> slots.put(expected.slot(), found));
         }
         return slots;
-    }
-
-    private static Registration registration(ResultSet row) throws SQLException {
-        return new Registration(
-                Lsn.parse(row.getString(2)),
-                row.getObject(3, OffsetDateTime.class).toInstant(),
-                row.getBoolean(4),
-                row.getBoolean(5));
     }
 
     private Optional<Promotion> promotion(int timeline) throws SQLException {
@@ -121,31 +112,31 @@ final class ServerReading {
                 : queries.first(ServerSql.PROMOTION, mapper, timeline);
     }
 
-    private List<SlotRows.Row> slots() throws SQLException {
+    private List<SlotFacts> slots() throws SQLException {
         Object expected = target.slots().stream().map(ExpectedSlot::slot).toArray(String[]::new);
         return queries.list(ServerSql.slots(capabilities), row -> SlotRows.read(row, replies), expected);
     }
 
     /** The logical slots of this database; one of the same name elsewhere is not the one that is expected. */
-    private Map<String, SlotFacts> ours(List<SlotRows.Row> rows) throws SQLException {
+    private Map<String, SlotFacts> ours(List<SlotFacts> rows) throws SQLException {
         String database = connection.getCatalog();
         Map<String, SlotFacts> slots = new HashMap<>();
-        for (SlotRows.Row row : rows) {
-            if (row.logical() && row.facts().database().equals(database)) {
-                slots.put(row.facts().name(), row.facts());
+        for (SlotFacts row : rows) {
+            if (row.slot().logical() && row.slot().database().equals(database)) {
+                slots.put(row.name(), row);
             }
         }
         return slots;
     }
 
-    private static List<Holder> holders(List<SlotRows.Row> rows, Lsn head, Wal wal, long segmentBytes) {
+    private static List<Holder> holders(List<SlotFacts> rows, Lsn head, Wal wal, long segmentBytes) {
         Stream<Holder> slots = rows.stream()
                 .map(row -> new Holder(
-                        row.facts().name(),
-                        row.logical() ? Holder.Kind.LOGICAL_SLOT : Holder.Kind.PHYSICAL_SLOT,
-                        row.facts().active(),
-                        row.facts().retainedBytes(head),
-                        row.facts().heldBeforeConfirmBytes()));
+                        row.name(),
+                        row.slot().logical() ? Holder.Kind.LOGICAL_SLOT : Holder.Kind.PHYSICAL_SLOT,
+                        row.active(),
+                        row.retainedBytes(head),
+                        row.heldBeforeConfirmBytes()));
         Holder archiver =
                 new Holder("", Holder.Kind.ARCHIVER, !wal.archiverFailing(), wal.readyToArchive() * segmentBytes, 0);
         return Stream.concat(slots, Stream.of(archiver))
@@ -153,13 +144,12 @@ final class ServerReading {
                 .toList();
     }
 
-    private static List<StandbySlot> standbys(String setting, List<SlotRows.Row> rows) {
+    private static List<StandbySlot> standbys(String setting, List<SlotFacts> rows) {
         return Stream.of(setting.split(","))
                 .map(name -> name.strip().replace("\"", ""))
                 .filter(name -> !name.isEmpty())
                 .map(name -> {
                     Optional<SlotFacts> slot = rows.stream()
-                            .map(SlotRows.Row::facts)
                             .filter(facts -> facts.name().equals(name))
                             .findFirst();
                     return new StandbySlot(

@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.read.Capabilities.Source;
 
 /**
@@ -18,19 +19,6 @@ final class ServerSql {
             """;
 
     static final String HEAD = "SELECT h.head::text FROM (" + HEADS + ") h";
-
-    /** Takes a table; no row unless it exists and may be read. */
-    static final String READABLE = """
-            SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-            WHERE n.nspname = ? AND c.relname = ? AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
-            """;
-
-    /** By way of JSON, since the table of older scripts lacks owes_events. A running recovery holds the advisory lock. */
-    static final String REGISTERED = """
-            SELECT slot_name::text, registered_lsn::text, registered_at, (to_jsonb(r) ->> 'owes_events')::boolean,
-                EXISTS (SELECT FROM pg_locks WHERE locktype = 'advisory' AND granted
-                    AND (classid::bigint << 32 | objid::bigint) = hashtextextended('outboxctl slot recover ' || slot_name, 0))
-            FROM public.outbox_slot r WHERE slot_name = ?""";
 
     /** A commit must not wait for a standby, which may be the very fault. */
     static final String BEGIN_TO_WRITE = "SET TRANSACTION READ WRITE; SET LOCAL synchronous_commit = local";
@@ -176,20 +164,15 @@ final class ServerSql {
         String session = "(SELECT backend_start AS stats_reset FROM pg_stat_activity WHERE pid = pg_backend_pid())";
         String noCounters = "(SELECT NULL::name AS slot_name, 0 AS spill_bytes, 0 AS total_txns, now() AS stats_reset)";
         return """
-                SELECT s.slot_name, s.slot_type, coalesce(s.database, '') AS database,
-                    s.active, coalesce(s.wal_status, '') AS wal_status, s.restart_lsn::text AS restart,
-                    s.confirmed_flush_lsn::text AS confirmed, s.safe_wal_size,
-                    coalesce(age(s.catalog_xmin), 0) AS catalog_xmin_age, s.active_pid,
-                    coalesce(host(r.client_addr), 'this machine') AS client,
+                SELECT s.*, coalesce(age(s.catalog_xmin), 0) AS catalog_xmin_age, coalesce(host(r.client_addr), 'this machine') AS address,
                     r.reply_time::text AS replied, r.sent_lsn::text AS sent,
                     CASE WHEN pg_is_in_recovery() THEN 0
                         ELSE coalesce(greatest(pg_wal_lsn_diff(pg_current_wal_flush_lsn(), r.sent_lsn), 0), 0) END
                         AS unsent,
                     a.wait_event, d.spill_bytes, d.total_txns,
                     concat(extract(epoch FROM w.stats_reset), ' ', extract(epoch FROM d.stats_reset)) AS counted_since,
-                    %s AS spilled_on_disk, j ->> 'conflicting' AS conflicting, j ->> 'invalidation_reason' AS invalidation_reason,
-                    j ->> 'failover' AS failover
-                FROM pg_replication_slots s CROSS JOIN to_jsonb(s) j
+                    %s AS spilled_on_disk
+                FROM (%s) s
                 LEFT JOIN pg_stat_replication r ON r.pid = s.active_pid
                 LEFT JOIN pg_stat_activity a ON a.pid = s.active_pid
                 LEFT JOIN %s d ON d.slot_name = s.slot_name
@@ -197,9 +180,10 @@ final class ServerSql {
                 CROSS JOIN (SELECT ?::text[] AS names) e
                 """.formatted(
                         server.has(Source.SPILL_FILES)
-                                ? "CASE WHEN s.slot_type = 'logical' AND s.slot_name = ANY (e.names) THEN (SELECT coalesce(sum(size), 0)"
+                                ? "CASE WHEN s.plugin <> '' AND s.slot_name = ANY (e.names) THEN (SELECT coalesce(sum(size), 0)"
                                         + " FROM pg_ls_replslotdir(s.slot_name) WHERE name LIKE 'xid-%') END"
                                 : "NULL::bigint",
+                        ReplicationSlot.QUERY,
                         server.sql(Source.SLOT_STATISTICS, "pg_stat_replication_slots", noCounters),
                         server.sql(Source.WAL_STATISTICS, "pg_stat_wal", session));
     }

@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.SlotFacts;
 import io.outboxcdc.admin.internal.state.SlotFacts.Decoding;
@@ -15,27 +16,17 @@ import java.util.OptionalLong;
 /** The rows of the slot statement as values. */
 final class SlotRows {
 
-    record Row(boolean logical, SlotFacts facts) {}
-
     private SlotRows() {}
 
-    static Row read(ResultSet row, Replies replies) throws SQLException {
-        return new Row(row.getString("slot_type").equals("logical"), facts(row, replies));
-    }
-
-    private static SlotFacts facts(ResultSet row, Replies replies) throws SQLException {
+    static SlotFacts read(ResultSet row, Replies replies) throws SQLException {
         return new SlotFacts(
                 row.getString("slot_name"),
-                row.getString("database"),
-                row.getBoolean("active"),
+                ReplicationSlot.of(row),
                 row.getString("wal_status"),
-                lsn(row, "restart"),
-                lsn(row, "confirmed"),
                 bytes(row, "safe_wal_size"),
                 row.getLong("catalog_xmin_age"),
                 Optional.ofNullable(row.getString("invalidation_reason")),
                 row.getBoolean("conflicting"),
-                row.getBoolean("failover"),
                 walsender(row, replies),
                 decoding(row));
     }
@@ -50,7 +41,7 @@ final class SlotRows {
                 : OptionalDouble.of(replies.age(row.getString("slot_name"), replied, System.nanoTime()));
         return Optional.of(new Walsender(
                 row.getInt("active_pid"),
-                row.getString("client"),
+                row.getString("address"),
                 reply,
                 lsn(row, "sent"),
                 row.getLong("unsent"),

@@ -12,11 +12,11 @@ import java.util.Set;
 final class StandbyReader implements AutoCloseable {
 
     private final String address;
-    private final KeptConnection connection;
+    private final ReconnectingSession connection;
 
     StandbyReader(String jdbcUrl, DatabaseTarget target) {
         this.address = jdbcUrl.replaceFirst("^jdbc:postgresql:(//)?", "").replaceFirst("\\?.*", "");
-        this.connection = new KeptConnection(jdbcUrl, target);
+        this.connection = new ReconnectingSession(jdbcUrl, target);
     }
 
     Standby read() {

@@ -1,8 +1,10 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.internal.state.OutboxFacts;
 import io.outboxcdc.admin.internal.state.OutboxFacts.Partition;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
@@ -81,14 +83,10 @@ final class TableReading {
                 .orElse(OptionalDouble.empty());
     }
 
-    boolean isReadable(TableName table) throws SQLException {
-        return new Queries(connection)
-                .first(ServerSql.READABLE, row -> true, table.schema(), table.table())
-                .isPresent();
-    }
-
     private double makeAhead(TableName table) throws SQLException {
-        return isReadable(table.related("upkeep"))
+        return new CatalogReader(connection)
+                        .isReadable(new TableId(
+                                table.schema(), table.related("upkeep").table()))
                 ? new Queries(connection)
                         .first(table.rewriteOutbox(ServerSql.MAKE_AHEAD), row -> row.getDouble(1))
                         .orElse(MAKE_AHEAD_SECONDS)

@@ -34,7 +34,7 @@ public final class UnresolvedCounts implements AutoCloseable {
 
     private final DatabaseTarget database;
     private final List<ConnectTarget> clusters;
-    private final KeptConnection connection;
+    private final ReconnectingSession connection;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
         Thread daemon = new Thread(work, "unresolved-counts");
         daemon.setDaemon(true);
@@ -50,7 +50,7 @@ public final class UnresolvedCounts implements AutoCloseable {
     public UnresolvedCounts(DatabaseTarget database, List<ConnectTarget> clusters) {
         this.database = database;
         this.clusters = clusters;
-        this.connection = new KeptConnection(database.jdbcUrl(), database);
+        this.connection = new ReconnectingSession(database.jdbcUrl(), database);
     }
 
     /** Starts a read, unless one is running. */
@@ -127,7 +127,7 @@ public final class UnresolvedCounts implements AutoCloseable {
     }
 
     /** Runs a query that returns its problem, if any, and logs each problem once. */
-    private void attempt(String what, KeptConnection.Query<String> query) {
+    private void attempt(String what, ReconnectingSession.Query<String> query) {
         Reading<String> result = connection.attempt(query);
         String problem = result.value().or(result::reason).orElse("");
         if (!problem.equals(problems.put(what, problem)) && !problem.isEmpty() && !thread.isShutdown()) {

@@ -29,7 +29,7 @@ public final class Failover {
                             + ", and slot synchronization requires 17 or later; if Patroni copies the slot, set standby.jdbc.urls");
         }
         List<String> problems = new ArrayList<>();
-        if (builtIn && !slot.get().failover()) {
+        if (builtIn && !slot.get().slot().failover()) {
             problems.add("the slot is not marked for failover (ALTER_REPLICATION_SLOT " + expected.slot()
                     + " (FAILOVER true) over a replication connection, and slot.failover of the connector)");
         }

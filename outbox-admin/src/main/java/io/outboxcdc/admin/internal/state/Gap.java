@@ -13,20 +13,9 @@ import java.util.Optional;
  */
 public record Gap(Lsn slot, Lsn offset, boolean madeAnew) {
 
-    /** In this mode the driver confirms by itself, and the slot may pass the stored position. */
-    private static final String DRIVER_CONFIRMS = "connector_and_driver";
-
     /** One that the stored position shows. */
     public Gap(Lsn slot, Lsn offset) {
         this(slot, offset, false);
-    }
-
-    /** The gap of a sample, if there is one. */
-    public static Optional<Gap> of(Observation sample, SlotFacts slot) {
-        boolean exact = sample.connectorFacts()
-                .map(connector -> !DRIVER_CONFIRMS.equals(connector.config().get("lsn.flush.mode")))
-                .orElse(false);
-        return exact ? between(slot.confirmed(), sample.storedOffset()) : Optional.empty();
     }
 
     /**
@@ -44,7 +33,7 @@ public record Gap(Lsn slot, Lsn offset, boolean madeAnew) {
     public static Optional<Gap> unattended(Observation sample) {
         boolean recovering = Mismatch.isStopped(sample)
                 && PendingReplay.registration(sample)
-                        .filter(known -> known.owesEvents() && known.recovering())
+                        .filter(known -> known.replayPending() && known.recovering())
                         .isPresent();
         return recovering ? Optional.empty() : sample.mismatch().gap();
     }

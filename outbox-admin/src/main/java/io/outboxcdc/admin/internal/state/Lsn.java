@@ -1,6 +1,9 @@
 package io.outboxcdc.admin.internal.state;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import org.postgresql.replication.LogSequenceNumber;
+
+import java.util.Optional;
 
 /**
  * A position in the write-ahead log, in bytes since its beginning.
@@ -16,6 +19,14 @@ public record Lsn(long position) implements Comparable<Lsn> {
             throw new NumberFormatException("Not an LSN such as 16/B374D848: " + text);
         }
         return new Lsn(LogSequenceNumber.valueOf(text).asLong());
+    }
+
+    public static Optional<Lsn> confirmed(ReplicationSlot slot) {
+        return slot.confirmed().map(position -> new Lsn(position.asLong()));
+    }
+
+    public static Optional<Lsn> restart(ReplicationSlot slot) {
+        return slot.restart().map(position -> new Lsn(position.asLong()));
     }
 
     /** Bytes from {@code earlier} to here; negative when it is not earlier. */

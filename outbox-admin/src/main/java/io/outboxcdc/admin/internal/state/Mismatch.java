@@ -88,7 +88,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
             return new Mismatch(
                     madeAnew(sample, before), Optional.empty(), false, skipped(sample, before, Optional.empty()));
         }
-        if (resumesAtFork(sample)) {
+        if (sample.offsetCheck().filter(OffsetCheck::isForked).isPresent()) {
             return new Mismatch(
                     gap(sample, before), Optional.empty(), isReaderMissing(sample, before), Optional.empty());
         }
@@ -114,15 +114,6 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
                         .map(found -> new Skipped(found.head(), found.offset(), sample.now(), Optional.of(false))))
                 .filter(found -> found.setForward().orElse(false) || !sample.taskChecksContinuity())
                 .or(() -> setForward(sample));
-    }
-
-    /** An offset of an earlier timeline cannot be compared with the end of this one. */
-    private static boolean resumesAtFork(Observation sample) {
-        return sample.taskChecksContinuity()
-                && isWrittenHere(sample)
-                && sample.storedOffset()
-                        .orElseThrow()
-                        .precedes(sample.server().value().orElseThrow().timeline());
     }
 
     /** Kafka Connect lets nobody alter the offsets of a connector that runs. */
@@ -162,7 +153,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
         }
         // One that was deleted no longer shows the gap, and has not closed it.
         return sample.storedOffset().isPresent() && sample.slot().isPresent()
-                ? Gap.of(sample, sample.slot().get())
+                ? sample.offsetCheck().flatMap(OffsetCheck::gap)
                 : before.gap.filter(found -> !isReplayed(sample, found));
     }
 
@@ -170,7 +161,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
     private static boolean isReplayed(Observation sample, Gap gap) {
         return PendingReplay.registration(sample)
                 .filter(registration ->
-                        !registration.owesEvents() && !gap.slot().isAfter(registration.position()))
+                        !registration.replayPending() && !gap.slot().isAfter(registration.established()))
                 .isPresent();
     }
 
@@ -193,13 +184,10 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
             return Optional.empty();
         }
         Optional<Lsn> head = sample.headAfterOffset();
-        if (head.isEmpty() || !sample.isOffsetTold()) {
+        if (head.isEmpty() || !sample.isOffsetTold() || sample.offsetCheck().isEmpty()) {
             return before.ahead;
         }
-        return sample.storedOffset()
-                .flatMap(StoredOffset::farthest)
-                .filter(offset -> offset.isAfter(head.get()))
-                .map(offset -> new Ahead(offset, head.get()));
+        return sample.offsetCheck().flatMap(OffsetCheck::ahead).map(offset -> new Ahead(offset, head.get()));
     }
 
     /** It is dead, or does not get in. Without Kafka no task runs, and that has an alert of its own. */

@@ -99,6 +99,21 @@ public record Observation(
                         .isPresent();
     }
 
+    /** Empty unless both the database and the connector were read. */
+    Optional<OffsetCheck> offsetCheck() {
+        return server.value()
+                .flatMap(facts -> connectorFacts()
+                        .map(found -> new OffsetCheck(
+                                Pipeline.of(found.config()),
+                                slot().map(SlotFacts::slot),
+                                Optional.ofNullable(facts.registered().get(expected.slot())),
+                                storedOffset(),
+                                new OffsetCheck.History(
+                                        facts.systemIdentifier(),
+                                        facts.inRecovery() || serverChange.isPresent() ? 0 : facts.timeline(),
+                                        headAfterOffset.orElse(facts.head())))));
+    }
+
     /** The warning that Kafka may have events that the database lost. */
     public Optional<Finding> divergence() {
         return connectorFacts()

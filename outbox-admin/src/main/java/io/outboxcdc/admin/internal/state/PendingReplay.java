@@ -1,7 +1,5 @@
 package io.outboxcdc.admin.internal.state;
 
-import io.outboxcdc.admin.internal.state.ServerFacts.Registration;
-
 import java.util.Optional;
 
 /**
@@ -17,17 +15,17 @@ public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
     public static Optional<PendingReplay> of(Observation sample) {
         return registration(sample)
                 .filter(registration ->
-                        !registration.owesEvents() && sample.otherSlot().isEmpty())
-                .map(Registration::position)
+                        !registration.replayPending() && sample.otherSlot().isEmpty())
+                .map(SlotRegistration::position)
                 .flatMap(registered -> since(registered, sample));
     }
 
     /** Whether {@code outbox_slot} says that the sample's slot owes events, whoever has noted it. */
     public static boolean isNoted(Observation sample) {
-        return registration(sample).filter(Registration::owesEvents).isPresent();
+        return registration(sample).filter(SlotRegistration::replayPending).isPresent();
     }
 
-    static Optional<Registration> registration(Observation sample) {
+    static Optional<SlotRegistration> registration(Observation sample) {
         return sample.server()
                 .value()
                 .filter(server -> !server.inRecovery())

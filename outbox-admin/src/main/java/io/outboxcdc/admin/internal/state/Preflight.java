@@ -57,7 +57,7 @@ public final class Preflight {
         ExpectedSlot slot = sample.expected();
         return unknown && read
                 ? Optional.of(
-                        "Kafka Connect has no connector " + ConnectorWords.name(sample) + ", but a client reads slot "
+                        "Kafka Connect has no connector " + ConnectorCauses.name(sample) + ", but a client reads slot "
                                 + slot.slot() + ": name that connector in database." + slot.database() + ".slot."
                                 + slot.slot()
                                 + ".connector, so that its offset can be checked")

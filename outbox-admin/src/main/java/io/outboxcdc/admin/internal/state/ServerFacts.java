@@ -46,18 +46,8 @@ public record ServerFacts(
         List<Standby> standbys,
         Map<String, PublicationFacts> publications,
         Map<String, OutboxFacts> outboxes,
-        Map<String, Registration> registered,
+        Map<String, SlotRegistration> registered,
         Optional<Reading<RelayFacts>> relay) {
-
-    /**
-     * A slot's row in {@code outbox_slot}.
-     *
-     * @param position where the slot stood
-     * @param at by the server's clock
-     * @param owesEvents whether events have to be sent again; upkeep removes none until then
-     * @param recovering whether {@code outboxctl slot recover} is running for the slot
-     */
-    public record Registration(Lsn position, Instant at, boolean owesEvents, boolean recovering) {}
 
     /**
      * The WAL on disk.

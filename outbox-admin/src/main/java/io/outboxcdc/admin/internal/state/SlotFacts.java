@@ -7,10 +7,9 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /**
- * One logical slot as {@code pg_replication_slots} and the views beside it show it.
+ * A slot with its statistics.
  *
  * @param walStatus reserved, extended, unreserved or lost
- * @param restart empty when the WAL is gone
  * @param safeWalSize bytes that may still be written before the slot can be lost; empty without a limit and when lost;
  *     negative when the limit is passed
  * @param invalidationReason PostgreSQL 17 and newer
@@ -18,16 +17,14 @@ import java.util.OptionalLong;
  */
 public record SlotFacts(
         String name,
-        String database,
-        boolean active,
+        ReplicationSlot slot,
         String walStatus,
-        Optional<Lsn> restart,
-        Optional<Lsn> confirmed,
+
         OptionalLong safeWalSize,
         long catalogXminAge,
         Optional<String> invalidationReason,
         boolean conflicting,
-        boolean failover,
+
         Optional<Walsender> walsender,
         Optional<Decoding> decoding) {
 
@@ -57,19 +54,26 @@ public record SlotFacts(
      */
     public record Decoding(SlotIdentity identity, long spillBytes, OptionalLong spilledOnDisk) {}
 
-    /** Whether the slot can never be read again. */
+    public boolean active() {
+        return slot.activePid().isPresent();
+    }
+
+    public Optional<Lsn> confirmed() {
+        return Lsn.confirmed(slot);
+    }
+
     public boolean isLost() {
-        return ReplicationSlot.isLost(walStatus, invalidationReason.isPresent(), conflicting);
+        return slot.lost();
     }
 
     /** Bytes of WAL that the slot holds at a position of the server; a lost slot holds none. */
     public long retainedBytes(Lsn head) {
-        return isLost() ? 0 : restart.map(head::bytesSince).orElse(0L);
+        return isLost() ? 0 : Lsn.restart(slot).map(head::bytesSince).orElse(0L);
     }
 
     /** Bytes that the reader has not confirmed yet; a lost slot's reader never will. */
     public long unconfirmedBytes(Lsn flushed) {
-        return confirmed.map(flushed::bytesSince).orElse(0L);
+        return confirmed().map(flushed::bytesSince).orElse(0L);
     }
 
     /**
@@ -88,13 +92,11 @@ public record SlotFacts(
                 .map(sent -> sentBefore.map(sent::isAfter).orElse(false))
                 .orElse(false);
         // What an ended walsender has left on disk is nobody's work.
-        return active && (spilled || catchesUp);
+        return active() && (spilled || catchesUp);
     }
 
     /** Bytes that are held although the reader has confirmed them. */
     public long heldBeforeConfirmBytes() {
-        return isLost() || confirmed.isEmpty() || restart.isEmpty()
-                ? 0
-                : confirmed.get().bytesSince(restart.get());
+        return confirmed().map(this::retainedBytes).orElse(0L);
     }
 }

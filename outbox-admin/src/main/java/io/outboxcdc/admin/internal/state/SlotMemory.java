@@ -249,7 +249,7 @@ public record SlotMemory(
                 .max(Lsn::compareTo)
                 .filter(position -> (gone || isReplacedBy(slot)) && !server.inRecovery() && isOf(server, position));
         Optional<Lsn> registered =
-                Optional.ofNullable(server.registered().get(slot.name())).map(ServerFacts.Registration::position);
+                Optional.ofNullable(server.registered().get(slot.name())).map(SlotRegistration::position);
         return delivered
                 .filter(position ->
                         registered.filter(known -> !known.isAfter(position)).isPresent())

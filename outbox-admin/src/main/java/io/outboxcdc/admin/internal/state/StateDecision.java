@@ -59,8 +59,8 @@ public final class StateDecision {
             return new StateFinding(
                     SlotState.MISSING,
                     "there is no logical slot " + sample.expected().slot() + " in this database, and "
-                            + ConnectorWords.readsAnother(sample),
-                    ConnectorWords.nameTheSame(sample));
+                            + ConnectorCauses.readsAnother(sample),
+                    ConnectorCauses.nameTheSame(sample));
         }
         if (slot.isEmpty() && sample.serverChange().isPresent()) {
             return new StateFinding(
@@ -118,7 +118,7 @@ public final class StateDecision {
                 .ahead()
                 .flatMap(ahead -> finding(
                         SlotState.OFFSET_AHEAD,
-                        "connector " + ConnectorWords.name(sample) + " has stored position " + ahead.offset()
+                        "connector " + ConnectorCauses.name(sample) + " has stored position " + ahead.offset()
                                 + ", and the server's WAL ends at " + ahead.head() + asLastSeen(sample),
                         next))
                 .or(() -> willSkip(sample));
@@ -132,7 +132,7 @@ public final class StateDecision {
                 .flatMap(found -> finding(
                         SlotState.OFFSET_AHEAD,
                         found.describe(),
-                        "Delete the offset of connector " + ConnectorWords.name(sample)
+                        "Delete the offset of connector " + ConnectorCauses.name(sample)
                                 + " before you start it: it then resumes at the slot's position."));
     }
 
@@ -171,7 +171,7 @@ public final class StateDecision {
                 SlotState.OFFSET_GAP,
                 "the slot is at " + gap.slot() + ", beyond position " + gap.offset()
                         + " that connector "
-                        + ConnectorWords.name(sample) + " has stored: " + Words.bytes(gap.bytes())
+                        + ConnectorCauses.name(sample) + " has stored: " + Words.bytes(gap.bytes())
                         + " of WAL will never be delivered" + asLastSeen(sample),
                 "Do not restart the connector: it would skip these events. Stop it, delete its offsets, and replay"
                         + " the events: " + sendAgain(sample));
@@ -222,7 +222,7 @@ public final class StateDecision {
                 .flatMap(facts -> facts.problem()
                         .map(problem -> new StateFinding(
                                 SlotState.PUBLICATION_BROKEN,
-                                ConnectorWords.readsAnother(sample, facts) + problem,
+                                ConnectorCauses.readsAnother(sample, facts) + problem,
                                 facts.remedy())));
         if (broken.isPresent()) {
             return broken;
@@ -245,12 +245,12 @@ public final class StateDecision {
                 SlotState.UNRESERVED,
                 "the slot needs " + Words.bytes(found.slot.retainedBytes(found.server.head()))
                         + " of WAL, more than max_slot_wal_keep_size: the next checkpoint may drop it"
-                        + (found.slot.active() ? "" : "; " + ConnectorWords.whyInactive(sample)),
+                        + (found.slot.active() ? "" : "; " + ConnectorCauses.whyInactive(sample)),
                 RAISE_THE_LIMIT + ", and get the connector running.");
     }
 
     private Optional<StateFinding> isBlockedByStandby(Observation sample, Found found) {
-        if (!found.slot.failover()) {
+        if (!found.slot.slot().failover()) {
             return Optional.empty();
         }
         Optional<StandbySlot> down = found.server.standbySlots().stream()
@@ -272,14 +272,14 @@ public final class StateDecision {
         if (found.slot.active()) {
             return Optional.empty();
         }
-        String why = ConnectorWords.whyInactive(sample);
+        String why = ConnectorCauses.whyInactive(sample);
         if (sample.otherSlot().isPresent()) {
-            return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorWords.nameTheSame(sample), why));
+            return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorCauses.nameTheSame(sample), why));
         }
         return Optional.of(new StateFinding(
                 SlotState.INACTIVE,
                 why,
-                (sample.pointsToKafka() && !ConnectorWords.isHeldByAPerson(sample)
+                (sample.pointsToKafka() && !ConnectorCauses.isHeldByAPerson(sample)
                                 ? "Check the Kafka brokers first, then get the connector running"
                                 : "Get the connector running")
                         + "; until then the server keeps all WAL for it.",
@@ -309,14 +309,14 @@ public final class StateDecision {
                 .map(ConnectorFacts::state)
                 .filter(state -> state.equals("PAUSED") && sample.otherSlot().isEmpty());
         if (unconfirmed > 0 && paused.isPresent()) {
-            String why = "connector " + ConnectorWords.name(sample)
+            String why = "connector " + ConnectorCauses.name(sample)
                     + " is PAUSED: it delivers nothing, and its slot retains WAL";
             return Optional.of(new StateFinding(SlotState.STALLED_DOWNSTREAM, why, "Resume the connector.", why));
         }
         if (unconfirmed == 0 || sample.standstill().compareTo(thresholds.stalledAfter()) < 0) {
             return Optional.empty();
         }
-        String why = ConnectorWords.whyNothingIsConfirmed(sample);
+        String why = ConnectorCauses.whyNothingIsConfirmed(sample);
         return Optional.of(new StateFinding(
                 SlotState.STALLED_DOWNSTREAM,
                 "the connector is connected but has confirmed nothing for "

@@ -24,12 +24,21 @@ public record StoredOffset(
         Optional<Instant> time,
         Optional<Integer> timeline,
         Optional<Divergence> divergence,
-        Optional<Boolean> deliveryGuard) {
+        Optional<Boolean> deliveryGuard,
+        Optional<String> systemIdentifier) {
 
     /** One with Debezium's fields only. */
     public StoredOffset(
             Optional<Lsn> committed, Optional<Lsn> processed, Optional<Lsn> latest, Optional<Instant> time) {
-        this(committed, processed, latest, time, Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                committed,
+                processed,
+                latest,
+                time,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** One that does not tell its time. */
@@ -44,7 +53,8 @@ public record StoredOffset(
 
     /** The same history at another position. */
     public StoredOffset movedTo(Optional<Lsn> position) {
-        return new StoredOffset(position, position, position, Optional.empty(), timeline, divergence, deliveryGuard);
+        return new StoredOffset(
+                position, position, position, Optional.empty(), timeline, divergence, deliveryGuard, systemIdentifier);
     }
 
     /** Whether the task will compare it with the server's history before reading. Older plugins store no timeline, and do not. */

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Which debts have yet to be written into their databases. One that could not be outlasts what showed it. Not thread-safe. */
-final class DebtNotes {
+final class PendingReplayQueue {
 
     /** A lock is gone soon; a right that is missing would fill the log. */
     private static final int TRIES_WITHOUT_A_PAUSE = 10;

@@ -1,4 +1,4 @@
-package io.outboxcdc.monitor.metric;
+package io.outboxcdc.admin.internal.metric;
 
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
@@ -20,6 +20,7 @@ import io.outboxcdc.admin.internal.state.ServerFacts.OpenWriter;
 import io.outboxcdc.admin.internal.state.SlotFacts;
 import io.outboxcdc.admin.internal.state.SlotFacts.Decoding;
 import io.outboxcdc.admin.internal.state.SlotFacts.Walsender;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.SlotState;
 
 import java.util.ArrayList;
@@ -47,7 +48,8 @@ public final class Measurements {
      * @param watch what was seen of Kafka over time
      * @param upkeep what became of upkeep, by database
      */
-    public record Extras(long samples, ActionCounts actions, KafkaWatch watch, Map<String, UpkeepCounts> upkeep) {}
+    public record Extras(
+            long samples, ActionCounts actions, KafkaHistory watch, Map<String, MaintenanceCounts> upkeep) {}
 
     private Measurements(Snapshot snapshot, Extras extras) {
         this.snapshot = snapshot;
@@ -117,7 +119,7 @@ public final class Measurements {
                 labels,
                 flag(server.map(known ->
                                 known.registered().get(status.expected().slot()))
-                        .filter(ServerFacts.Registration::owesEvents)
+                        .filter(SlotRegistration::replayPending)
                         .isPresent()));
         add(Metric.SERVER_CHANGED, labels, flag(sample.serverChange().isPresent()));
         add(

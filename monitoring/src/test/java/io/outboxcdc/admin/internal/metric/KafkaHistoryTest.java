@@ -1,4 +1,4 @@
-package io.outboxcdc.monitor.metric;
+package io.outboxcdc.admin.internal.metric;
 
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
@@ -18,7 +18,7 @@ import static io.outboxcdc.admin.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: somebody is called for heartbeats that nobody has asked for, or not for those that are missing. */
-class KafkaWatchTest {
+class KafkaHistoryTest {
 
     private static final Instant LATER = NOW.plusSeconds(600);
 
@@ -31,7 +31,7 @@ class KafkaWatchTest {
 
     @Test
     void aConnectorWithoutHeartbeatsOwesNoneWhileConnectIsAway() {
-        KafkaWatch watch = new KafkaWatch();
+        KafkaHistory watch = new KafkaHistory();
         watch.take(snapshot(NOW, healthy().kafkaUp(0).config(Map.of())));
         watch.take(snapshot(LATER, healthy().kafkaUp(0).connectDown("refused")));
 
@@ -52,11 +52,11 @@ class KafkaWatchTest {
     /** What would break: the alert is told as over while Kafka is still away, and again a minute later. */
     @Test
     void aMonitorThatIsStartedAnewWhileKafkaIsAwayGoesOnWithTheAge() {
-        KafkaWatch killed = new KafkaWatch();
+        KafkaHistory killed = new KafkaHistory();
         killed.take(snapshot(NOW, beating().kafkaUp(0)));
         killed.take(snapshot(LATER, beating().kafkaDown()));
 
-        KafkaWatch next = new KafkaWatch();
+        KafkaHistory next = new KafkaHistory();
         Instant restarted = LATER.plusSeconds(3600);
         next.restore(killed.save(), Duration.between(LATER, restarted));
         next.take(snapshot(restarted, beating().kafkaDown()));
@@ -68,10 +68,10 @@ class KafkaWatchTest {
 
     @Test
     void aMonitorThatIsStartedAnewWhileConnectIsAwayKnowsThatNoHeartbeatsAreOwed() {
-        KafkaWatch killed = new KafkaWatch();
+        KafkaHistory killed = new KafkaHistory();
         killed.take(snapshot(NOW, healthy().kafkaUp(0).config(Map.of())));
 
-        KafkaWatch next = new KafkaWatch();
+        KafkaHistory next = new KafkaHistory();
         next.restore(killed.save(), Duration.ZERO);
         next.take(snapshot(LATER, healthy().kafkaUp(0).connectDown("refused")));
 
@@ -85,7 +85,7 @@ class KafkaWatchTest {
     /** What would break: after a restart the alert goes on for too long, and the next dead letter is nobody's news. */
     @Test
     void deadLettersFromBeforeTheFirstSampleAreNewsForTenMinutesSinceTheyCame() {
-        KafkaWatch watch = new KafkaWatch();
+        KafkaHistory watch = new KafkaHistory();
         Instant restarted = NOW.plusSeconds(480);
         watch.take(snapshot(restarted, healthy().kafkaUp(3)));
         assertThat(watch.deadLettersRecently("shop/outbox", restarted)).isEqualTo(3);
@@ -96,7 +96,7 @@ class KafkaWatchTest {
     }
 
     private static double ageLater(SampleBuilder sample) {
-        KafkaWatch watch = new KafkaWatch();
+        KafkaHistory watch = new KafkaHistory();
         for (Instant time : List.of(NOW, LATER)) {
             watch.take(snapshot(time, sample));
         }

@@ -1,8 +1,8 @@
-package io.outboxcdc.monitor.alert;
+package io.outboxcdc.admin.internal.alert;
 
+import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.state.EscalationPolicy;
 import io.outboxcdc.admin.internal.state.SlotState;
-import io.outboxcdc.monitor.metric.Metric;
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import static io.outboxcdc.monitor.alert.Condition.above;
-import static io.outboxcdc.monitor.alert.Condition.atLeast;
-import static io.outboxcdc.monitor.alert.Condition.below;
-import static io.outboxcdc.monitor.alert.Condition.is;
-import static io.outboxcdc.monitor.alert.Condition.state;
-import static io.outboxcdc.monitor.alert.Severity.PAGE;
-import static io.outboxcdc.monitor.alert.Severity.WARNING;
+import static io.outboxcdc.admin.internal.alert.Condition.above;
+import static io.outboxcdc.admin.internal.alert.Condition.atLeast;
+import static io.outboxcdc.admin.internal.alert.Condition.below;
+import static io.outboxcdc.admin.internal.alert.Condition.is;
+import static io.outboxcdc.admin.internal.alert.Condition.state;
+import static io.outboxcdc.admin.internal.alert.Severity.PAGE;
+import static io.outboxcdc.admin.internal.alert.Severity.WARNING;
 
 /**
  * Every alert rule. Forecasts need a while of bad outlook before they alert, the longer the farther the event is: a burst
@@ -233,7 +233,7 @@ public enum AlertRule {
         return severity;
     }
 
-    Condition condition() {
+    public Condition condition() {
         return condition;
     }
 
@@ -241,7 +241,7 @@ public enum AlertRule {
      * What shows that nobody can know whether it is over: what it is about cannot be read. Such an alert goes on, in the monitor and
      * in Prometheus.
      */
-    Optional<Condition> unknown() {
+    public Optional<Condition> unknown() {
         return switch (condition.of()) {
             case SLOT -> Optional.of(state(SlotState.UNKNOWN));
             case DATABASE -> Optional.of(is(Metric.DATABASE_UP, 0));

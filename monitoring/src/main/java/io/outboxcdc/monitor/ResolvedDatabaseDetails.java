@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.RelayFacts;
@@ -7,16 +8,15 @@ import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.ServerFacts.Wal;
 import io.outboxcdc.admin.internal.state.WalHolder;
 import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.monitor.alert.AlertRule;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** How what was wrong with a database server stands now that its alert is over. */
-final class DatabaseEnd {
+final class ResolvedDatabaseDetails {
 
-    private DatabaseEnd() {}
+    private ResolvedDatabaseDetails() {}
 
     static String of(AlertRule rule, DatabaseStatus database, Duration writerAge) {
         return switch (rule) {
@@ -34,7 +34,7 @@ final class DatabaseEnd {
             case ARCHIVER_FAILING ->
                 database.lastKnown()
                         .map(ServerFacts::wal)
-                        .map(DatabaseEnd::archiver)
+                        .map(ResolvedDatabaseDetails::archiver)
                         .orElse("");
             default ->
                 database.lastKnown()

@@ -1,4 +1,4 @@
-package io.outboxcdc.monitor.metric;
+package io.outboxcdc.admin.internal.metric;
 
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
@@ -80,7 +80,7 @@ class MeasurementsTest {
 
     private static double measured(Metric metric, Snapshot snapshot) {
         ActionCounts none = new ActionCounts(Map.of(), Map.of(), Map.of());
-        return Measurements.of(snapshot, new Measurements.Extras(1, none, new KafkaWatch(), Map.of())).stream()
+        return Measurements.of(snapshot, new Measurements.Extras(1, none, new KafkaHistory(), Map.of())).stream()
                 .filter(found -> found.metric() == metric)
                 .findFirst()
                 .orElseThrow()

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
+import io.outboxcdc.admin.internal.alert.AlertRule;
 import org.junit.jupiter.api.Test;
 
 import java.time.Clock;
@@ -14,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-class CourierTest {
+class AlertDispatcherTest {
 
     private final CountDownLatch entered = new CountDownLatch(1);
     private final CountDownLatch answer = new CountDownLatch(1);
@@ -24,8 +25,8 @@ class CourierTest {
     @Test
     void aReceiverThatHangsHoldsUpNoSampleAndHearsOfAllThatCameMeanwhile() throws Exception {
         AtomicInteger remembered = new AtomicInteger();
-        try (Courier courier =
-                new Courier(new Delivery(new Hanging(), Clock.systemUTC()), remembered::incrementAndGet)) {
+        try (AlertDispatcher courier =
+                new AlertDispatcher(new Delivery(new Hanging(), Clock.systemUTC()), remembered::incrementAndGet)) {
             courier.take(List.of(alert("a")));
             entered.await();
 
@@ -43,7 +44,7 @@ class CourierTest {
 
     @Test
     void whatIsOnItsWayIsWaitedForAtTheEnd() throws Exception {
-        Courier courier = new Courier(new Delivery(new Hanging(), Clock.systemUTC()), () -> {});
+        AlertDispatcher courier = new AlertDispatcher(new Delivery(new Hanging(), Clock.systemUTC()), () -> {});
         courier.take(List.of(alert("a")));
         entered.await();
         answer.countDown();

@@ -13,14 +13,14 @@ import java.sql.SQLException;
  * One connection that reads, kept, and made anew with growing pauses after a failure. Everything on it is bounded. Not
  * thread-safe.
  */
-final class KeptConnection implements AutoCloseable {
+final class ReconnectingSession implements AutoCloseable {
 
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
     private static final String UNDEFINED_OBJECT = "42704";
     /** The class of such errors. */
     private static final String LOGIN_REFUSED = "28";
 
-    private static final Logger LOG = LoggerFactory.getLogger(KeptConnection.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ReconnectingSession.class);
 
     private final String jdbcUrl;
     private final DatabaseTarget target;
@@ -29,7 +29,7 @@ final class KeptConnection implements AutoCloseable {
     private String lastFailure = "not connected yet";
 
     /** To {@code jdbcUrl}, with the login of {@code target}; connects when it is first asked. */
-    KeptConnection(String jdbcUrl, DatabaseTarget target) {
+    ReconnectingSession(String jdbcUrl, DatabaseTarget target) {
         this.jdbcUrl = jdbcUrl;
         this.target = target;
     }

@@ -9,13 +9,13 @@ import static io.outboxcdc.admin.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: the database refuses one note, the connector goes on, and the gap is forgotten. */
-class DebtNotesTest {
+class PendingReplayQueueTest {
 
     private final Observation gap =
             healthy().registered(6_000_000).offsetAgainstHead(-3_000_000).build();
     private final Observation over = healthy().registered(6_000_000).build();
     private final Instant begin = gap.now();
-    private final DebtNotes notes = new DebtNotes();
+    private final PendingReplayQueue notes = new PendingReplayQueue();
 
     @Test
     void aNoteThatFailedIsDueAgainThoughTheGapIsOverAndAtLastAfterPauses() {
@@ -31,7 +31,7 @@ class DebtNotesTest {
     @Test
     void aDebtThatSomebodyElseHasNotedAndSettledIsForgotten() {
         notes.due(begin, gap);
-        notes.due(begin, healthy().registered(6_000_000).owesEvents().build());
+        notes.due(begin, healthy().registered(6_000_000).replayPending().build());
 
         assertThat(notes.due(begin.plusSeconds(30), over)).isEmpty();
     }

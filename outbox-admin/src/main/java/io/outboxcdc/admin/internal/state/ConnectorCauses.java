@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** What the connector has to do with it, in words. */
-final class ConnectorWords {
+final class ConnectorCauses {
 
-    private ConnectorWords() {}
+    private ConnectorCauses() {}
 
     /** Why nobody reads the slot. */
     static String whyInactive(Observation sample) {

@@ -11,9 +11,9 @@ import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 
 /** Tells one receiver on a thread of its own: no slot goes unwatched while a receiver hangs. Thread-safe. */
-public final class Courier implements AutoCloseable {
+public final class AlertDispatcher implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Courier.class);
+    private static final Logger LOG = LoggerFactory.getLogger(AlertDispatcher.class);
 
     /** For most receivers enough. One that has not answered by then is told again after the next start. */
     private static final long LAST_WORDS_SECONDS = 6;
@@ -23,7 +23,7 @@ public final class Courier implements AutoCloseable {
     private final ExecutorService thread;
 
     /** @param afterTelling called on that thread when the receiver has taken something, which is then to be remembered */
-    public Courier(Delivery delivery, Runnable afterTelling) {
+    public AlertDispatcher(Delivery delivery, Runnable afterTelling) {
         this.delivery = delivery;
         this.afterTelling = afterTelling;
         // One round that waits is enough: it takes all that came before it begins.

@@ -1,11 +1,11 @@
-package io.outboxcdc.monitor.alert;
+package io.outboxcdc.admin.internal.alert;
 
-import io.outboxcdc.monitor.alert.Condition.All;
-import io.outboxcdc.monitor.alert.Condition.Any;
-import io.outboxcdc.monitor.alert.Condition.Compare;
-import io.outboxcdc.monitor.alert.Condition.InState;
-import io.outboxcdc.monitor.metric.Measurement;
-import io.outboxcdc.monitor.metric.Metric;
+import io.outboxcdc.admin.internal.alert.Condition.All;
+import io.outboxcdc.admin.internal.alert.Condition.Any;
+import io.outboxcdc.admin.internal.alert.Condition.Compare;
+import io.outboxcdc.admin.internal.alert.Condition.InState;
+import io.outboxcdc.admin.internal.metric.Measurement;
+import io.outboxcdc.admin.internal.metric.Metric;
 
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,10 +18,10 @@ import java.util.Set;
  *
  * @param labels which one, in the order of the metric's labels
  */
-record Subject(Map<String, String> labels) {
+public record Subject(Map<String, String> labels) {
 
     /** All that a rule has to be asked of. */
-    static Set<Subject> of(AlertRule rule, Measured measured) {
+    public static Set<Subject> of(AlertRule rule, MeasurementIndex measured) {
         List<String> names = rule.condition().of().labels();
         Metric first = rule.metrics().iterator().next();
         Set<Subject> subjects = new LinkedHashSet<>();
@@ -34,7 +34,7 @@ record Subject(Map<String, String> labels) {
     }
 
     /** Whether a condition holds here; what is not measured never holds, as in Prometheus. */
-    boolean meets(Condition condition, Measured measured) {
+    public boolean meets(Condition condition, MeasurementIndex measured) {
         if (condition instanceof Compare compare) {
             return measured.of(compare.metric(), labels).stream()
                     .anyMatch(found -> compare.comparison().holds(found.value(), compare.bound()));

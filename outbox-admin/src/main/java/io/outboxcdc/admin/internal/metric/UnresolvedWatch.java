@@ -1,4 +1,4 @@
-package io.outboxcdc.monitor.metric;
+package io.outboxcdc.admin.internal.metric;
 
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;

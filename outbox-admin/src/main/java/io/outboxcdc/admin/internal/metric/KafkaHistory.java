@@ -1,4 +1,4 @@
-package io.outboxcdc.monitor.metric;
+package io.outboxcdc.admin.internal.metric;
 
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot;
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** What was seen of each slot's heartbeats and dead letters over time. Not thread-safe. */
-public final class KafkaWatch {
+public final class KafkaHistory {
 
     private static final double MILLIS = 1000;
 

@@ -1,4 +1,4 @@
-package io.outboxcdc.monitor.metric;
+package io.outboxcdc.admin.internal.metric;
 
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.outboxcdc.monitor.alert;
+package io.outboxcdc.admin.internal.alert;
 
 import java.util.Locale;
 

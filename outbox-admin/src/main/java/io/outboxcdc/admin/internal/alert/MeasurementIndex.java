@@ -1,7 +1,7 @@
-package io.outboxcdc.monitor.alert;
+package io.outboxcdc.admin.internal.alert;
 
-import io.outboxcdc.monitor.metric.Measurement;
-import io.outboxcdc.monitor.metric.Metric;
+import io.outboxcdc.admin.internal.metric.Measurement;
+import io.outboxcdc.admin.internal.metric.Metric;
 
 import java.util.HashMap;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The measurements of one sample, found by metric and labels without a look at all of them. Not thread-safe. */
-final class Measured {
+public final class MeasurementIndex {
 
     private final Map<Metric, List<Measurement>> byMetric;
     private final Map<Index, Map<List<String>, List<Measurement>>> indexes = new HashMap<>();
@@ -17,7 +17,7 @@ final class Measured {
     /** @param labels the names that are looked for, in the metric's order */
     private record Index(Metric metric, List<String> labels) {}
 
-    Measured(List<Measurement> measurements) {
+    public MeasurementIndex(List<Measurement> measurements) {
         byMetric = measurements.stream().collect(Collectors.groupingBy(Measurement::metric));
     }
 

@@ -1,14 +1,14 @@
-package io.outboxcdc.monitor.alert;
+package io.outboxcdc.admin.internal.alert;
 
+import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.state.SlotState;
-import io.outboxcdc.monitor.metric.Metric;
 
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What a rule looks for. Holds no value; {@link Promql} writes it down and {@link Subject} evaluates it. */
-sealed interface Condition {
+/** What a rule looks for. Holds no value;  {@link Subject} evaluates it. */
+public sealed interface Condition {
 
     /** How a value is compared. */
     enum Comparison {
@@ -23,7 +23,7 @@ sealed interface Condition {
             this.sign = sign;
         }
 
-        String sign() {
+        public String sign() {
             return sign;
         }
 
