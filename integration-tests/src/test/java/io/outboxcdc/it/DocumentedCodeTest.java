@@ -17,7 +17,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class DocumentedCodeTest {
 
     private static final Path HOME = Path.of("..");
-    private static final Pattern BLOCK = Pattern.compile("(?ms)(?:^<!-- code: (\\S+) -->\\n)?^```java\\n(.*?)^```");
+    private static final Pattern BLOCK =
+            Pattern.compile("(?ms)(?:^ *<!-- code: (\\S+) -->\\n)?^ *```java\\n(.*?)^ *```");
 
     static Stream<Path> pages() throws IOException {
         try (Stream<Path> files = Files.walk(HOME.resolve("docs"))) {
@@ -54,9 +55,13 @@ class DocumentedCodeTest {
                     .as("%s: the comment <!-- code: file --> before the block%n%s", page, block.group(2))
                     .isNotNull();
             Path file = HOME.resolve(block.group(1));
-            assertThat(Files.readString(file))
+            assertThat(unindented(Files.readString(file)))
                     .as("%s shows what is not in %s", page, file)
-                    .contains(block.group(2));
+                    .contains(unindented(block.group(2)));
         }
+    }
+
+    private static String unindented(String code) {
+        return code.replaceAll("(?m)^ +", "");
     }
 }
