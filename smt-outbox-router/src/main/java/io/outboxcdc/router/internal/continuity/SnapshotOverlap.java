@@ -3,30 +3,22 @@ package io.outboxcdc.router.internal.continuity;
 import io.outboxcdc.router.internal.offset.SourceOffset;
 import io.outboxcdc.router.internal.offset.StoredPosition;
 import org.apache.kafka.connect.data.Struct;
-import org.apache.kafka.connect.data.Values;
 import org.apache.kafka.connect.source.SourceRecord;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.UUID;
 
 /**
  * After a snapshot Debezium streams from the snapshot's position. That skips what an existing slot holds and the table does not:
- * deleted rows and messages. The task streams from the slot instead, and this filters the rows that both have. Not thread-safe.
+ * deleted rows and messages. The task streams from the slot instead, and this filters the rows that both have, unless the
+ * task restarts in between. Not thread-safe.
  */
 final class SnapshotOverlap {
 
-    /** Further rows are delivered twice, as all are if the task restarts in between. */
-    private static final int MAX_ROWS = 100_000;
-
     private final boolean routesSnapshot;
-    private final Set<UUID> published = new LinkedHashSet<>();
-    private final Set<String> changedTables = new HashSet<>();
+    private final Map<String, SnapshotRows> published = new HashMap<>();
     private long position;
     private boolean finished;
 
@@ -54,11 +46,10 @@ final class SnapshotOverlap {
             part.add(record);
             if (offset != null && routesSnapshot && operation(record).equals("r")) {
                 position = SourceOffset.number(offset, SourceOffset.LSN);
-                published.add(digest(record));
-                // The slot holds the newest rows, which tend to come last.
-                if (published.size() > MAX_ROWS) {
-                    published.remove(published.iterator().next());
-                }
+                Struct row = row(record);
+                published
+                        .computeIfAbsent(record.topic(), topic -> new SnapshotRows(row.schema()))
+                        .add(row);
             }
         }
         return part;
@@ -87,9 +78,10 @@ final class SnapshotOverlap {
         String operation = operation(record);
         // After a delete, the same row is a new insert.
         if (!operation.isEmpty() && !operation.equals("c")) {
-            changedTables.add(record.topic());
+            published.remove(record.topic());
         }
-        return operation.equals("c") && !changedTables.contains(record.topic()) && published.remove(digest(record));
+        SnapshotRows rows = published.get(record.topic());
+        return operation.equals("c") && rows != null && rows.remove(row(record));
     }
 
     /** Empty unless the record is the change of a row. */
@@ -99,10 +91,7 @@ final class SnapshotOverlap {
                 : "";
     }
 
-    /** Of the whole row, because an outbox need not have a key. */
-    private static UUID digest(SourceRecord record) {
-        Struct row = ((Struct) record.value()).getStruct("after");
-        return UUID.nameUUIDFromBytes(
-                (record.topic() + Values.convertToString(row.schema(), row)).getBytes(StandardCharsets.UTF_8));
+    private static Struct row(SourceRecord record) {
+        return ((Struct) record.value()).getStruct("after");
     }
 }
