@@ -100,7 +100,7 @@ class SendingAgainIT {
         UUID first = delivered("gap");
         loseTheSlot();
         UUID skipped = outbox.insert(OutboxRow.of("gap"));
-        outbox.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+        replaceTheSlotWithoutReplay();
         pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
         UUID ofAnother = outbox.insert(OutboxRow.of("gap").key("another"));
         topics.await(EVENTS + "gap", ofAnother, SOON);
@@ -160,7 +160,7 @@ class SendingAgainIT {
             UUID single = delivered("retried");
             loseTheSlot();
             UUID skipped = outbox.insert(OutboxRow.of("skipped"));
-            outbox.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+            replaceTheSlotWithoutReplay();
             pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
             outbox.insertAll(Map.of(skipped, OutboxRow.of("retried")));
             topics.await(EVENTS + "retried", skipped, SOON);
@@ -232,6 +232,12 @@ class SendingAgainIT {
     private static void loseTheSlot() throws Exception {
         stopAndForgetTheOffsets();
         outbox.execute("SELECT pg_drop_replication_slot('outbox')");
+    }
+
+    private static void replaceTheSlotWithoutReplay() throws Exception {
+        // Registering a new slot without a replay makes the task accept the gap.
+        outbox.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+        outbox.execute("UPDATE outbox_slot SET registered_lsn = pg_current_wal_lsn(), registered_at = now()");
     }
 
     private static void stopAndForgetTheOffsets() throws Exception {

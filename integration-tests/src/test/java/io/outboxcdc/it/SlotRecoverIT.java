@@ -84,13 +84,14 @@ class SlotRecoverIT extends OperatedPipeline {
         delivered(OutboxRow.of("skipped"));
         dropSlot(NAME, NAME);
         UUID skipped = outbox.insert(OutboxRow.of("skipped"));
+        // Registering a new slot without a replay makes the task accept the gap.
+        outbox.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+        outbox.execute("UPDATE outbox_slot SET registered_lsn = pg_current_wal_lsn(), registered_at = now()");
         pipeline.stack().connect().deleteOffsets(NAME);
         pipeline.stack().connect().resume(NAME);
-        await().atMost(SOON)
-                .until(() -> outbox.text("SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'")
-                        .equals("1"));
+        delivered(OutboxRow.of("later"));
 
-        run(0, "slot recover --yes");
+        assertThat(json(0, "slot recover --yes").path("action").asText()).isEqualTo("replay");
 
         assertThat(topics.idsOf("outbox.event.skipped")).hasSize(2).endsWith(skipped);
     }

@@ -70,6 +70,29 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
     }
 
     @Test
+    void catchingUpWithWritersDoesNotScanTheTable() throws Exception {
+        database.apply();
+        database.run(
+                "INSERT INTO outbox (aggregate_type, aggregate_id, payload, created_at) SELECT 'old', n, '{}', '1969-01-01' FROM generate_series(1, 10000) n",
+                "CREATE TABLE scanned (rows bigint)",
+                "CREATE FUNCTION count_scanned() RETURNS trigger LANGUAGE plpgsql AS"
+                        + " 'BEGIN INSERT INTO scanned VALUES (pg_stat_get_xact_tuples_returned(TG_RELID)); RETURN NEW; END'",
+                "CREATE TRIGGER scanned AFTER INSERT ON outbox FOR EACH ROW WHEN (pg_backend_pid() <> "
+                        + database.one("SELECT pg_backend_pid()") + ") EXECUTE FUNCTION count_scanned()");
+        skipped(1);
+        holdReplayOf(1);
+
+        CompletableFuture<Redelivery.Result> replay = replayUntilHeld(Recovery.WRITE_PAUSE);
+        database.run(event(2), "SELECT pg_advisory_unlock_all()");
+
+        assertThat(replay.get().events()).isEqualTo(2);
+        assertThat(database.query("SELECT rows FROM scanned").stream().map(Long::valueOf))
+                .hasSize(2)
+                .allMatch(rows -> rows >= 10_000);
+        assertThat(database.one("SELECT max(rows) - min(rows) FROM scanned")).isEqualTo("0");
+    }
+
+    @Test
     void theSessionDefaultsOfTheDatabaseCauseNoDuplicates() throws Exception {
         database.apply();
         for (String setting : List.of(
@@ -223,7 +246,7 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
 
     private Redelivery.Result replay(Duration maxWritePause) throws SQLException {
         try (Connection connection = database.connect()) {
-            return new Redelivery(connection, "outbox", 0, TABLES, maxWritePause)
+            return new Redelivery(connection, "outbox", Long.MAX_VALUE, TABLES, maxWritePause)
                     .perform(Instant.EPOCH, "outbox", Recovery.address(database), step -> {});
         }
     }
