@@ -32,12 +32,14 @@
     <module>outbox-spring-boot-test</module>
     <module>service</module>
     <module>outbox-admin</module>
+    <module>outbox-operations</module>
     <module>dev/local-broker</module>
     <module>dev/local-stack</module>
     <module>monitoring</module>
     <module>polling-relay</module>
     <module>dev/benchmarks</module>
     <module>cli</module>
+    <module>dev/cli</module>
     <module>dev/debezium-router-tests</module>
     <module>dev/plugin-sbom</module>
     <module>dist</module>
@@ -132,6 +134,7 @@
     <flatten.skip>${library.skip}</flatten.skip>
     <!-- false in a program: its class path is copied to target/lib. -->
     <program.skip>true</program.skip>
+    <program.folder>${project.build.directory}</program.folder>
 
     <!-- Bills of materials: for the modules that ship something. -->
     <sbom.skip>true</sbom.skip>
@@ -208,7 +211,17 @@
       </dependency>
       <dependency>
         <groupId>io.outboxcdc</groupId>
+        <artifactId>outbox-operations</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.outboxcdc</groupId>
         <artifactId>outboxctl</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.outboxcdc</groupId>
+        <artifactId>outbox-dev-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -808,7 +821,7 @@
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
-                  <directory>${project.build.directory}/lib</directory>
+                  <directory>${program.folder}/lib</directory>
                 </fileset>
               </filesets>
             </configuration>
@@ -828,7 +841,7 @@
             <configuration>
               <skip>${program.skip}</skip>
               <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <outputDirectory>${program.folder}/lib</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -14,49 +14,12 @@
 
   <properties>
     <program.skip>false</program.skip>
-    <sbom.skip>false</sbom.skip>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.outboxcdc</groupId>
-      <artifactId>outbox-admin</artifactId>
-    </dependency>
-    <!-- The consumer of the demo needs a connection for each transaction. -->
-    <dependency>
-      <groupId>com.zaxxer</groupId>
-      <artifactId>HikariCP</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Its names of settings alone, for a configuration that no worker has seen yet. -->
-      <groupId>io.debezium</groupId>
-      <artifactId>debezium-connector-postgres</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.outboxcdc</groupId>
-      <artifactId>outbox-benchmarks</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.outboxcdc</groupId>
-      <artifactId>outbox-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.outboxcdc</groupId>
-      <artifactId>outbox-service</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.outboxcdc</groupId>
-      <artifactId>local-stack</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.outboxcdc</groupId>
-      <artifactId>slot-monitor</artifactId>
+      <artifactId>outbox-operations</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -76,26 +39,5 @@
 
   <build>
     <finalName>outboxctl</finalName>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- A jar that would be the same is not written again, so the script needs a time of its own. -->
-            <id>stamp</id>
-            <phase>package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <touch file="${project.build.directory}/built"/>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 </project>

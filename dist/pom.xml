@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.outboxcdc</groupId>
-      <artifactId>outboxctl</artifactId>
+      <artifactId>outbox-dev-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>io.outboxcdc</groupId>

@@ -61,7 +61,7 @@
     </dependency>
     <dependency>
       <groupId>io.outboxcdc</groupId>
-      <artifactId>outboxctl</artifactId>
+      <artifactId>outbox-dev-cli</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

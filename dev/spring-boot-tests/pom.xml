@@ -140,7 +140,7 @@
         <!-- For the build order only: the test runs ./outboxctl up. -->
         <dependency>
           <groupId>io.outboxcdc</groupId>
-          <artifactId>outboxctl</artifactId>
+          <artifactId>outbox-dev-cli</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>

@@ -1,9 +1,8 @@
 package io.outboxcdc.cli;
 
 import io.outboxcdc.admin.connect.ConnectRestException;
-import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Interruption;
-import io.outboxcdc.stack.StackException;
+import io.outboxcdc.operations.OperationException;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
@@ -23,9 +22,9 @@ final class ErrorReport implements IExecutionExceptionHandler {
             command.getErr().println("outboxctl: interrupted.");
             return Interruption.EXIT_CODE;
         }
-        if (failure instanceof StackException
-                || failure instanceof CommandFailure
-                || failure instanceof ConnectRestException) {
+        if (failure instanceof OperationException
+                || failure instanceof ConnectRestException
+                || CommandProvider.installed().anyMatch(provider -> provider.isExpected(failure))) {
             command.getErr().println("outboxctl: " + failure.getMessage());
         } else {
             // Not foreseen, so the trace is what a report needs.

@@ -1,13 +1,10 @@
 package io.outboxcdc.cli;
 
-import io.outboxcdc.cli.bench.BenchCommand;
 import io.outboxcdc.cli.completion.CompletionCommand;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.TerminalText;
-import io.outboxcdc.cli.consume.ConsumeCommand;
 import io.outboxcdc.cli.deadletters.DeadLettersCommand;
-import io.outboxcdc.cli.demo.DemoCommand;
 import io.outboxcdc.cli.deploy.DeployCommand;
 import io.outboxcdc.cli.doctor.DoctorCommand;
 import io.outboxcdc.cli.find.FindCommand;
@@ -18,7 +15,6 @@ import io.outboxcdc.cli.replay.ReplayCommand;
 import io.outboxcdc.cli.slot.SlotCommand;
 import io.outboxcdc.cli.status.StatusCommand;
 import io.outboxcdc.cli.tail.TailCommand;
-import io.outboxcdc.cli.up.UpCommand;
 import io.outboxcdc.cli.verify.VerifyCommand;
 import io.outboxcdc.service.DriverLog;
 import io.outboxcdc.service.PostgresUrl;
@@ -54,8 +50,6 @@ import java.util.regex.Pattern;
         versionProvider = BuildVersion.class,
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
-            DemoCommand.class,
-            UpCommand.class,
             InitCommand.class,
             DeployCommand.class,
             DoctorCommand.class,
@@ -63,15 +57,11 @@ import java.util.regex.Pattern;
             TailCommand.class,
             FindCommand.class,
             ReplayCommand.class,
-            ConsumeCommand.class,
             VerifyCommand.class,
-            BenchCommand.class,
             MaintainCommand.class,
             SlotCommand.class,
             DeadLettersCommand.class,
-            InboxCommand.class,
-            CompletionCommand.class,
-            HelpCommand.class
+            InboxCommand.class
         })
 public final class Outboxctl {
 
@@ -120,8 +110,14 @@ public final class Outboxctl {
         }
     }
 
-    static CommandLine commandLine(Map<String, String> environment, Interruption interruption) {
-        return new CommandLine(new Outboxctl(), new Invocation(environment, interruption))
+    /** The command tree, including the commands of each {@link CommandProvider}. */
+    public static CommandLine commandLine(Map<String, String> environment, Interruption interruption) {
+        CommandLine root = new CommandLine(new Outboxctl(), new Invocation(environment, interruption));
+        CommandProvider.installed()
+                .flatMap(provider -> provider.commands().stream())
+                .forEach(root::addSubcommand);
+        return root.addSubcommand(CompletionCommand.class)
+                .addSubcommand(HelpCommand.class)
                 .setExecutionStrategy(Outboxctl::executeEscaped)
                 .registerConverter(Duration.class, Outboxctl::duration)
                 .setCaseInsensitiveEnumValuesAllowed(true)

@@ -2,6 +2,8 @@ package io.outboxcdc.cli;
 
 import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -46,5 +48,24 @@ class OutboxctlTest {
         }
 
         assertThat(text.toString()).contains("--connector-config").doesNotContain("warning");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--accept-loss",
+                "--since=1h",
+                "--removed-records=skip",
+                "--dry-run",
+                "--interval=0s",
+                "--max-write-pause=0s"
+            })
+    void theServiceRejectsUnsafeOptions(String option) {
+        StringWriter errors = new StringWriter();
+        PrintWriter console = new PrintWriter(errors);
+
+        assertThat(Outboxctl.run(Map.of(), console, console, "slot", "recover", "--watch", option))
+                .isEqualTo(2);
+        assertThat(errors.toString().lines().findFirst().orElseThrow()).contains(option.replaceAll("=.*", ""));
     }
 }

@@ -1,7 +1,7 @@
 package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.cli.topics.HeaderText;
+import io.outboxcdc.operations.topic.HeaderText;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,11 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.cli.demo.CommitClock;
-import io.outboxcdc.cli.demo.DemoSchema;
-import io.outboxcdc.cli.demo.EventReader;
-import io.outboxcdc.cli.demo.OrderWriters;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.client.ledger.Verdict;
+import io.outboxcdc.devcli.demo.CommitClock;
+import io.outboxcdc.devcli.demo.DemoSchema;
+import io.outboxcdc.devcli.demo.EventReader;
+import io.outboxcdc.devcli.demo.OrderWriters;
 import io.outboxcdc.stack.StackProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,12 +2,12 @@ package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.cli.demo.CommitClock;
-import io.outboxcdc.cli.demo.DemoSchema;
-import io.outboxcdc.cli.demo.EventReader;
-import io.outboxcdc.cli.demo.OrderWriters;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.client.ledger.Verdict;
+import io.outboxcdc.devcli.demo.CommitClock;
+import io.outboxcdc.devcli.demo.DemoSchema;
+import io.outboxcdc.devcli.demo.EventReader;
+import io.outboxcdc.devcli.demo.OrderWriters;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorPlugin;
 import io.outboxcdc.stack.OutboxPipeline;

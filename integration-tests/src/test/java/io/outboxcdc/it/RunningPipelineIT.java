@@ -1,10 +1,10 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.cli.demo.CommitClock;
-import io.outboxcdc.cli.demo.DemoSchema;
-import io.outboxcdc.cli.demo.OrderWriters;
-import io.outboxcdc.cli.demo.Outages;
 import io.outboxcdc.client.ledger.Ledger;
+import io.outboxcdc.devcli.demo.CommitClock;
+import io.outboxcdc.devcli.demo.DemoSchema;
+import io.outboxcdc.devcli.demo.OrderWriters;
+import io.outboxcdc.devcli.demo.Outages;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackProcess;

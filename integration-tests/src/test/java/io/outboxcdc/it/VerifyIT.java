@@ -2,10 +2,10 @@ package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.cli.demo.CommitClock;
-import io.outboxcdc.cli.demo.DemoSchema;
-import io.outboxcdc.cli.demo.OrderWriters;
 import io.outboxcdc.client.ledger.Ledger;
+import io.outboxcdc.devcli.demo.CommitClock;
+import io.outboxcdc.devcli.demo.DemoSchema;
+import io.outboxcdc.devcli.demo.OrderWriters;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;

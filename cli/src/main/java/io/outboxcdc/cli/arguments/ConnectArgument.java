@@ -7,7 +7,6 @@ import io.outboxcdc.cli.arguments.ConnectionSettings.Setting;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.HttpUrl;
-import io.outboxcdc.stack.ConnectRest;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -70,12 +69,6 @@ public final class ConnectArgument {
 
     public ConnectClient client() {
         return new ConnectClient(url(), user(), password(), ConnectClient.CHANGE_TIMEOUT);
-    }
-
-    /** Changes connectors. */
-    public ConnectRest rest() {
-        return user().map(name -> new ConnectRest(url(), name, password().orElse("")))
-                .orElseGet(() -> new ConnectRest(url()));
     }
 
     /** This cluster as the monitor samples it. */

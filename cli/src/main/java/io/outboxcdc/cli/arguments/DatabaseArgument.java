@@ -1,11 +1,11 @@
 package io.outboxcdc.cli.arguments;
 
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.cli.arguments.ConnectionSettings.Setting;
 import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.PostgresUrl;
-import io.outboxcdc.stack.PostgresAddress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -40,17 +40,17 @@ public final class DatabaseArgument {
     }
 
     /** Throws {@link ParameterException} if the URL is missing or invalid. */
-    public PostgresAddress address() {
+    public DatabaseAddress address() {
         return address(
                 command, setting().orElseThrow(() -> ConnectionSettings.missing(command, Endpoint.JDBC_URL, KEY)));
     }
 
     /** For commands that accept the database only as a flag. */
-    public static PostgresAddress address(@Nullable CommandSpec command, String jdbcUrl) {
+    public static DatabaseAddress address(@Nullable CommandSpec command, String jdbcUrl) {
         return address(command, new Setting("--jdbc-url", jdbcUrl));
     }
 
-    private static PostgresAddress address(@Nullable CommandSpec command, Setting setting) {
+    private static DatabaseAddress address(@Nullable CommandSpec command, Setting setting) {
         Map<String, String> libpq = new HashMap<>(Invocation.environment(command));
         ConnectionSettings.find(command, "PGUSER", "jdbc.user").ifPresent(user -> libpq.put("PGUSER", user));
         ConnectionSettings.find(command, "PGPASSWORD", "jdbc.password")
@@ -58,7 +58,7 @@ public final class DatabaseArgument {
         try {
             PostgresUrl url = PostgresUrl.parse(setting.value(), libpq);
             // The driver would take the first host that answers, even a standby.
-            return PostgresAddress.of(
+            return new DatabaseAddress(
                     url.servers().size() > 1 ? url.withDefault("targetServerType", "preferPrimary") : url);
         } catch (IllegalArgumentException e) {
             throw UsageError.of(command, setting.source() + ": " + e.getMessage());

@@ -2,7 +2,7 @@ package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.admin.model.Shard;
-import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.operations.table.OutboxTables;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

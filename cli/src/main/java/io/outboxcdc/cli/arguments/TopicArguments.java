@@ -3,7 +3,7 @@ package io.outboxcdc.cli.arguments;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.topics.EventTopics;
+import io.outboxcdc.operations.topic.EventTopics;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

@@ -1,7 +1,9 @@
 package io.outboxcdc.cli.console;
 
-/** A foreseen failure. The message says what failed, on which object, what was found and what to do. */
-public final class CommandFailure extends RuntimeException {
+import io.outboxcdc.operations.OperationException;
+
+/** An expected failure of a command itself, such as a cancelled prompt or an unwritable file. */
+public final class CommandFailure extends OperationException {
 
     public CommandFailure(String message) {
         super(message);

@@ -1,6 +1,5 @@
 package io.outboxcdc.cli.console;
 
-import io.outboxcdc.stack.StackException;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -56,7 +55,7 @@ public final class Interruption {
         }
         try {
             work.run();
-        } catch (StackException e) {
+        } catch (RuntimeException e) {
             if (!isRequested()) {
                 throw e;
             }

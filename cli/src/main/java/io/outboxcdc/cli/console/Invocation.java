@@ -6,8 +6,10 @@ import picocli.CommandLine.IFactory;
 import picocli.CommandLine.Model.CommandSpec;
 
 import java.lang.reflect.Constructor;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The environment and the interruption of one run. Also creates the commands, which may take the interruption in their constructor. */
@@ -49,5 +51,13 @@ public final class Invocation implements IFactory {
         } catch (NoSuchMethodException e) {
             return CommandLine.defaultFactory().create(type);
         }
+    }
+
+    /** The project's folder, where {@code sql/} and the built parts are. */
+    public static Path home() {
+        return Optional.ofNullable(System.getProperty("outbox.home"))
+                .map(Path::of)
+                .orElseThrow(() -> new CommandFailure(
+                        "the system property outbox.home, the project's folder, is not set. Start with ./outboxctl."));
     }
 }

@@ -1,6 +1,8 @@
 package io.outboxcdc.cli.deadletters;
 
 import io.outboxcdc.cli.console.Confirmation;
+import io.outboxcdc.operations.redrive.LetterSource;
+import io.outboxcdc.operations.redrive.StagedLetters;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -31,7 +33,7 @@ final class DiscardLettersCommand extends LetterCommand {
     @Override
     int run(LetterSource source) throws SQLException, InterruptedException {
         StagedLetters letters = new StagedLetters(source);
-        long selected = letters.load(selection, (letter, row) -> "", output);
+        long selected = report(source, letters.planDiscard(selection::matches));
         output.put("discarded", 0);
         if (selected == 0) {
             return output.finish("nothing-to-do", 0);
@@ -41,10 +43,7 @@ final class DiscardLettersCommand extends LetterCommand {
             return output.finish("dry-run", 0);
         }
         confirmation.require();
-        source.connection().setAutoCommit(false);
-        letters.journal();
-        letters.resolve("discarded", "SELECT target, event FROM letter WHERE selected");
-        source.connection().commit();
+        letters.applyDiscard();
         output.put("discarded", selected);
         output.say("Discarded: " + selected);
         return output.finish("discarded", 0);

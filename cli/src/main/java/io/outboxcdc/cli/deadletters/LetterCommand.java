@@ -1,5 +1,7 @@
 package io.outboxcdc.cli.deadletters;
 
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
@@ -7,13 +9,15 @@ import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
-import io.outboxcdc.cli.tables.MappedTable;
-import io.outboxcdc.cli.tables.OutboxTables;
-import io.outboxcdc.cli.tables.Sql;
-import io.outboxcdc.cli.topics.EventTopics;
-import io.outboxcdc.cli.topics.TopicReading;
-import io.outboxcdc.cli.verify.VerifyProgress;
-import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.redrive.Corrections;
+import io.outboxcdc.operations.redrive.LetterSource;
+import io.outboxcdc.operations.redrive.StagedLetters;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.topic.EventTopics;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,7 +68,7 @@ abstract class LetterCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws InterruptedException {
         validate();
-        PostgresAddress address = database.address();
+        DatabaseAddress address = database.address();
         Properties client = kafka.client();
         OutboxTables outbox = new OutboxTables(pipeline.read(), tables);
         EventTopics names = topics.topics(outbox.connector());
@@ -74,7 +78,7 @@ abstract class LetterCommand implements Callable<Integer> {
         }
         try (Connection connection = address.connect()) {
             List<MappedTable> selected = outbox.selected(connection);
-            TopicReading.check(client);
+            KafkaClients.check(client);
             try (TopicScanner scanner = new TopicScanner(client)) {
                 return run(new LetterSource(
                         connection,
@@ -82,12 +86,24 @@ abstract class LetterCommand implements Callable<Integer> {
                         outbox,
                         selected,
                         names,
-                        new VerifyProgress(command.commandLine().getErr())));
+                        new ProgressLog(command.commandLine().getErr())));
             }
+        } catch (Corrections.InvalidException e) {
+            throw UsageError.of(command, String.valueOf(e.getMessage()));
         } catch (KafkaException e) {
-            throw new CommandFailure(TopicReading.failure(client, e), e);
+            throw new CommandFailure(KafkaClients.failure(client, e), e);
         } catch (SQLException e) {
-            throw Sql.failure(address, e, "Use a member of the role that owns the outbox.");
+            throw new OperationException(address, e, "Use a member of the role that owns the outbox.");
         }
+    }
+
+    /** Prints the selection, and returns its size. */
+    long report(LetterSource source, StagedLetters.Selected selected) {
+        output.put("selected", selected.count());
+        output.put("reasons", selected.reasons());
+        output.say("Selected %s of %s unresolved dead letters %s."
+                .formatted(selected.count(), selected.unresolved(), source.scope()));
+        selected.reasons().forEach((reason, count) -> output.say("  " + reason + ": " + count));
+        return selected.count();
     }
 }

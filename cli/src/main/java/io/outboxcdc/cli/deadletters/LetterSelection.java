@@ -2,7 +2,7 @@ package io.outboxcdc.cli.deadletters;
 
 import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.topics.EventId;
+import io.outboxcdc.operations.topic.EventId;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.deadletters;
 
 import io.outboxcdc.cli.console.ListLimit;
+import io.outboxcdc.operations.redrive.LetterSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

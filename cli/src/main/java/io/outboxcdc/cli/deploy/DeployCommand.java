@@ -3,15 +3,19 @@ package io.outboxcdc.cli.deploy;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectorFile;
+import io.outboxcdc.admin.connect.Poll;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.deploy.Deployment.Review;
+import io.outboxcdc.operations.deploy.Deployment;
+import io.outboxcdc.operations.deploy.Deployment.Plan;
+import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.service.TextFile;
-import io.outboxcdc.stack.PostgresAddress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -71,7 +75,7 @@ public final class DeployCommand implements Callable<Integer> {
     private KafkaArguments kafka = new KafkaArguments();
 
     @Mixin
-    private FailoverReview failover = new FailoverReview();
+    private FailoverArguments failover = new FailoverArguments();
 
     @Option(names = "--dry-run", description = "Check and show the changes only.")
     private boolean dryRun;
@@ -102,10 +106,10 @@ public final class DeployCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        List<Wanted> all = Stream.concat(Stream.of(firstFile), moreFiles.stream())
+        List<DeploymentRequest> all = Stream.concat(Stream.of(firstFile), moreFiles.stream())
                 .map(this::wanted)
                 .toList();
-        if (all.stream().map(Wanted::name).distinct().count() < all.size()) {
+        if (all.stream().map(DeploymentRequest::name).distinct().count() < all.size()) {
             throw UsageError.of(
                     command, "several files have the same connector name. Give each a \"name\", and omit --connector.");
         }
@@ -119,22 +123,22 @@ public final class DeployCommand implements Callable<Integer> {
         }
         awaitParts(all.get(0).database());
         if (all.size() > 1) {
-            for (Wanted wanted : all) {
-                Review review = deployment(wanted).review();
+            for (DeploymentRequest wanted : all) {
+                Plan review = deployment(wanted).plan();
                 if (!isKept(review)) {
                     refuse(wanted, problems(review));
                 }
             }
         }
-        for (Wanted wanted : all) {
+        for (DeploymentRequest wanted : all) {
             deploy(wanted, deployment(wanted));
         }
         return 0;
     }
 
-    private Wanted wanted(Path file) {
+    private DeploymentRequest wanted(Path file) {
         ConnectorFile read = read(file);
-        return new Wanted(
+        return new DeploymentRequest(
                 Optional.ofNullable(connector).or(read::name).orElse("outbox"),
                 read.settings(),
                 database.isGiven() ? Optional.of(database.address()) : Optional.empty(),
@@ -142,25 +146,25 @@ public final class DeployCommand implements Callable<Integer> {
                 accepted);
     }
 
-    private Deployment deployment(Wanted wanted) {
-        return new Deployment(connect.rest(), connect.reader(wanted.name()), wanted);
+    private Deployment deployment(DeploymentRequest wanted) {
+        return new Deployment(connect.client(), connect.reader(wanted.name()), wanted);
     }
 
-    private boolean isKept(Review review) {
+    private boolean isKept(Plan review) {
         return keepExisting && review.existing().isPresent() && !review.mayBeHalfDeployed();
     }
 
     /** Shards are deployed one after the other, so a missing one is only a note. */
-    private static List<Finding> problems(Review review) {
+    private static List<Finding> problems(Plan review) {
         return review.problems().stream()
                 .map(found -> found.code().equals(Checks.SHARD_WITHOUT_CONNECTOR) ? found.accepted() : found)
                 .toList();
     }
 
-    private void deploy(Wanted wanted, Deployment deployment) throws InterruptedException {
+    private void deploy(DeploymentRequest wanted, Deployment deployment) throws InterruptedException {
         PrintWriter out = command.commandLine().getOut();
-        Review review = deployment.review();
-        if (review.isWhole()) {
+        Plan review = deployment.plan();
+        if (review.complete()) {
             out.println("connector " + wanted.name() + " at " + connect.url() + " "
                     + review.existing()
                             .map(found -> "is " + found.state()
@@ -168,7 +172,8 @@ public final class DeployCommand implements Callable<Integer> {
                             .orElse("is new"));
         }
         List<Finding> problems = new ArrayList<>(problems(review));
-        problems.addAll(wanted.judge(failover.findings(wanted.database(), Pipeline.of(wanted.settings()), problems)));
+        problems.addAll(
+                wanted.applyAccepted(failover.findings(wanted.database(), Pipeline.of(wanted.settings()), problems)));
         // Every setting of a new connector is a change, and the list would bury a refusal or the other connectors.
         if (review.existing().isPresent()
                 || (moreFiles.isEmpty() && problems.stream().noneMatch(Finding::blocksDeployment))) {
@@ -205,7 +210,7 @@ public final class DeployCommand implements Callable<Integer> {
         out.println("Connector " + wanted.name() + (unseen.isEmpty() ? " delivers." : " runs."));
     }
 
-    private static String notLookedAt(Wanted wanted) {
+    private static String notLookedAt(DeploymentRequest wanted) {
         List<String> missing = new ArrayList<>();
         if (wanted.database().isEmpty()) {
             missing.add("slot, publication and stored offset (--jdbc-url)");
@@ -216,7 +221,7 @@ public final class DeployCommand implements Callable<Integer> {
         return missing.isEmpty() ? "" : "not checked: " + String.join(", ", missing);
     }
 
-    private void tell(Wanted wanted, List<Finding> problems, String limits) {
+    private void tell(DeploymentRequest wanted, List<Finding> problems, String limits) {
         PrintWriter out = command.commandLine().getOut();
         problems.stream()
                 .filter(problem -> !problem.blocksDeployment())
@@ -240,15 +245,15 @@ public final class DeployCommand implements Callable<Integer> {
         }
     }
 
-    private void awaitParts(Optional<PostgresAddress> address) {
+    private void awaitParts(Optional<DatabaseAddress> address) {
 
         if (!wait.isZero()) {
-            connect.rest().awaitReady(wait);
-            address.ifPresent(given -> given.awaitReady(wait));
+            Poll.until(connect.client()::isReady, wait);
+            address.ifPresent(given -> given.awaitReady(wait, CommandFailure::new));
         }
     }
 
-    private static void refuse(Wanted wanted, List<Finding> problems) {
+    private static void refuse(DeploymentRequest wanted, List<Finding> problems) {
         List<Finding> refusals =
                 problems.stream().filter(Finding::blocksDeployment).toList();
         if (!refusals.isEmpty()) {

@@ -5,15 +5,16 @@ import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.arguments.ConnectArgument;
-import io.outboxcdc.cli.deploy.Deployment;
-import io.outboxcdc.cli.deploy.Wanted;
-import io.outboxcdc.stack.StackException;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.deploy.Deployment;
+import io.outboxcdc.operations.deploy.DeploymentRequest;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ import java.util.function.Consumer;
 record Diagnosis(Pipeline pipeline, List<Finding> findings) {
 
     /** Takes the file for what is deployed, so an active slot is expected. */
-    static Diagnosis ofFile(Wanted target) throws InterruptedException {
+    static Diagnosis ofFile(DeploymentRequest target) throws InterruptedException {
         Pipeline pipeline = Pipeline.of(target.settings());
         List<Finding> findings = new ArrayList<>();
         Facts facts = target.facts(
@@ -45,7 +46,7 @@ record Diagnosis(Pipeline pipeline, List<Finding> findings) {
 
     /** One for each deployed connector that the target's name stands for. */
     static List<Diagnosis> ofShards(
-            ConnectArgument connect, Wanted target, boolean awaitProgress, Consumer<String> status)
+            ConnectArgument connect, DeploymentRequest target, boolean awaitProgress, Consumer<String> status)
             throws InterruptedException {
         Reading<Map<String, ConnectorFacts>> all = connect.reader(target.name()).read();
         List<Diagnosis> diagnoses = new ArrayList<>();
@@ -68,23 +69,23 @@ record Diagnosis(Pipeline pipeline, List<Finding> findings) {
     private static Diagnosis ofDeployed(
             ConnectArgument connect,
             ConnectorFacts found,
-            Wanted target,
+            DeploymentRequest target,
             boolean awaitProgress,
             Consumer<String> status)
             throws InterruptedException {
-        Wanted deployed =
-                new Wanted(found.name(), found.config(), target.database(), target.kafka(), target.accepted());
-        Deployment deployment = new Deployment(connect.rest(), connect.reader(found.name()), deployed);
+        DeploymentRequest deployed = new DeploymentRequest(
+                found.name(), found.config(), target.database(), target.kafka(), target.accepted());
+        Deployment deployment = new Deployment(connect.client(), connect.reader(found.name()), deployed);
         List<Finding> findings = new ArrayList<>(state(found).stream().toList());
         try {
-            Deployment.Review review = deployment.review();
+            Deployment.Plan review = deployment.plan();
             findings.addAll(review.problems());
-            if (!review.isWhole()) {
+            if (!review.complete()) {
                 findings.addAll(ofFile(deployed).findings());
             } else if (awaitProgress && findings.stream().noneMatch(Finding::blocksDeployment)) {
                 findings.addAll(deployment.awaitProgress(review, status));
             }
-        } catch (StackException e) {
+        } catch (OperationException | ConnectRestException e) {
             // Connect cannot read offsets while Kafka is down, and the other checks may show that cause.
             findings.add(Finding.error(
                     "KAFKA_CONNECT",

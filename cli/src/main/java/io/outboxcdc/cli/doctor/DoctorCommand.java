@@ -4,11 +4,12 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.deploy.FailoverReview;
-import io.outboxcdc.cli.deploy.Wanted;
+import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.operations.deploy.Probe;
 import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -68,7 +69,7 @@ public final class DoctorCommand implements Callable<Integer> {
     private KafkaArguments kafka = new KafkaArguments();
 
     @Mixin
-    private FailoverReview failover = new FailoverReview();
+    private FailoverArguments failover = new FailoverArguments();
 
     @Option(
             names = "--probe",
@@ -91,7 +92,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Wanted target = new Wanted(
+        DeploymentRequest target = new DeploymentRequest(
                 connector,
                 file == null ? Map.of() : settings(file),
                 database.isGiven() || probe != null ? Optional.of(database.address()) : Optional.empty(),
@@ -101,7 +102,7 @@ public final class DoctorCommand implements Callable<Integer> {
         List<Diagnosis> diagnoses = file == null
                 ? Diagnosis.ofShards(connect, target, probe == null, output::say)
                 : List.of(Diagnosis.ofFile(target));
-        List<Finding> findings = new ArrayList<>(target.judge(diagnoses.stream()
+        List<Finding> findings = new ArrayList<>(target.applyAccepted(diagnoses.stream()
                 .flatMap(each -> Stream.concat(
                         each.findings().stream(),
                         failover.findings(target.database(), each.pipeline(), each.findings()).stream()))
@@ -109,7 +110,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 .toList()));
         for (Diagnosis diagnosis : diagnoses) {
             if (probe != null && findings.stream().noneMatch(Finding::blocksDeployment)) {
-                new Probe(diagnosis.pipeline(), database.address(), kafka.client(), output)
+                new Probe(diagnosis.pipeline(), database.address(), kafka.client(), output::say, output::put)
                         .send(probe)
                         .ifPresent(findings::add);
             }

@@ -10,7 +10,7 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.cli.deploy.Wanted;
+import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.sql.PipelineNames;
 
 import java.sql.Connection;
@@ -29,7 +29,7 @@ final class WithoutConnect {
 
     private WithoutConnect() {}
 
-    static List<Finding> check(Wanted target) throws InterruptedException {
+    static List<Finding> check(DeploymentRequest target) throws InterruptedException {
         List<Finding> findings = new ArrayList<>();
         Optional<Catalog> server = target.facts(Map.of(), List.of(), findings).database();
         if (server.isPresent()) {

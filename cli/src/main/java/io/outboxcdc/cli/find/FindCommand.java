@@ -5,15 +5,14 @@ import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
-import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
-import io.outboxcdc.cli.tables.OutboxTables;
-import io.outboxcdc.cli.topics.RecordView;
-import io.outboxcdc.cli.verify.CannotVerifyException;
-import io.outboxcdc.cli.verify.Verification;
-import io.outboxcdc.cli.verify.VerifyOptions;
-import io.outboxcdc.cli.verify.VerifyProgress;
-import io.outboxcdc.cli.verify.VerifyResult;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.topic.RecordView;
+import io.outboxcdc.operations.verify.EventTrace;
+import io.outboxcdc.operations.verify.Verification;
+import io.outboxcdc.operations.verify.VerifyOptions;
+import io.outboxcdc.operations.verify.VerifyResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -95,7 +94,7 @@ public final class FindCommand implements Callable<Integer> {
     private VerifyResult search(EventTrace trace) throws InterruptedException {
         OutboxTables outbox = pipeline.read();
         VerifyOptions options = VerifyOptions.of(
-                database.address().jdbcUrl(),
+                database.address(),
                 outbox,
                 Optional.of(id),
                 pipeline.slots(outbox).stream()
@@ -104,12 +103,6 @@ public final class FindCommand implements Callable<Integer> {
                 kafka.client(),
                 topics.topics(outbox.connector()),
                 grace);
-        try {
-            return new Verification(
-                            options, new VerifyProgress(command.commandLine().getErr()), trace)
-                    .run();
-        } catch (CannotVerifyException e) {
-            throw new CommandFailure(String.valueOf(e.getMessage()), e);
-        }
+        return new Verification(options, new ProgressLog(command.commandLine().getErr()), trace).run();
     }
 }

@@ -1,14 +1,15 @@
 package io.outboxcdc.cli.inbox;
 
 import io.outboxcdc.admin.inbox.ParkedMessages;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.tables.Sql;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.inbox.FailedMessages;
 import io.outboxcdc.sql.TableName;
-import io.outboxcdc.stack.PostgresAddress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,26 +58,23 @@ abstract class MessageCommand implements Callable<Integer> {
             description = "Inbox table (default: the only one in the database).")
     private @Nullable String table;
 
-    /** Works on the rows of the table {@code messages} that meet the condition. */
-    abstract int run(Connection connection, String messages, String condition) throws SQLException;
+    abstract int run(FailedMessages messages) throws SQLException;
 
     @Override
     public Integer call() {
-        PostgresAddress address = database.address();
-        String condition = (includeRetrying ? "(state = 'parked' OR attempts > 0)" : "state = 'parked'")
-                + (consumer == null ? "" : " AND consumer = " + Sql.literal(consumer))
-                + (ids.isEmpty() ? "" : " AND message_id" + Sql.isAnyOf(ids, "text"));
+        DatabaseAddress address = database.address();
         try (Connection connection = address.connect()) {
-            return run(connection, Sql.related(inbox(connection), "message").sql(), condition);
+            return run(new FailedMessages(connection, inbox(connection), consumer, ids, includeRetrying));
         } catch (SQLException e) {
-            throw Sql.failure(address, e, "Use a member of the inbox's consumer role, such as inbox_consumer.");
+            throw new OperationException(
+                    address, e, "Use a member of the inbox's consumer role, such as inbox_consumer.");
         }
     }
 
     /** Prints the number of rows per consumer, and returns the total. */
-    long summarize(Connection connection, String rows) throws SQLException {
-        Map<String, Long> consumers = Sql.counts(connection, "SELECT consumer, count(*) FROM " + rows + " GROUP BY 1");
-        long total = consumers.values().stream().mapToLong(Long::longValue).sum();
+    long summarize(FailedMessages.Counts counts) {
+        Map<String, Long> consumers = counts.byConsumer();
+        long total = counts.total();
         output.put("selected", total);
         output.put("consumers", consumers);
         output.say((includeRetrying ? "Failed" : "Parked") + " messages: " + total);

@@ -2,8 +2,8 @@ package io.outboxcdc.cli.init;
 
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.local.PipelineStart;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +93,7 @@ public final class InitCommand implements Callable<Integer> {
         }
         PipelineFiles pipeline = new PipelineFiles(names(), format, atLeastOnce, Optional.ofNullable(shards));
         try {
-            Map<String, String> files = pipeline.render(PipelineStart.home());
+            Map<String, String> files = pipeline.render(Invocation.home());
             if (!force) {
                 requireNoConflicts(files);
             }

@@ -1,6 +1,8 @@
 package io.outboxcdc.cli.maintain;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.console.CommandFailure;
@@ -8,7 +10,6 @@ import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
 import io.outboxcdc.sql.TableName;
-import io.outboxcdc.stack.PostgresAddress;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -55,12 +56,12 @@ public final class MaintainCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         PrintWriter out = command.commandLine().getOut();
         TableName table = table();
-        PostgresAddress address = database.address();
+        DatabaseAddress address = database.address();
         try (Connection connection = address.connect()) {
             round(connection, address, table).forEach(out::println);
         } catch (SQLException e) {
             throw new CommandFailure(
-                    "maintenance of " + table + " in " + address + " failed: " + firstLine(e) + remedy(e), e);
+                    "maintenance of " + table + " in " + address + " failed: " + SqlErrors.firstLine(e) + remedy(e), e);
         }
         out.flush();
         return 0;
@@ -74,7 +75,7 @@ public final class MaintainCommand implements Callable<Integer> {
         }
     }
 
-    private static List<UpkeepStep> round(Connection connection, PostgresAddress address, TableName table)
+    private static List<UpkeepStep> round(Connection connection, DatabaseAddress address, TableName table)
             throws SQLException, InterruptedException {
         try {
             return OutboxUpkeep.round(connection, table);
@@ -89,10 +90,6 @@ public final class MaintainCommand implements Callable<Integer> {
             }
             throw e;
         }
-    }
-
-    private static String firstLine(SQLException failure) {
-        return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
     }
 
     private static String remedy(SQLException failure) {

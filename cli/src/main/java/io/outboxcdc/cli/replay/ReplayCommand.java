@@ -1,18 +1,18 @@
 package io.outboxcdc.cli.replay;
 
-import io.outboxcdc.admin.catalog.ShardReader;
-import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.tables.MappedTable;
-import io.outboxcdc.cli.tables.OutboxTables;
-import io.outboxcdc.cli.tables.Sql;
-import io.outboxcdc.cli.topics.HeaderText;
-import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.operations.replay.Replay;
+import io.outboxcdc.operations.replay.ReplayMarker;
+import io.outboxcdc.operations.replay.ReplayPlan;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.topic.HeaderText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,9 +22,7 @@ import picocli.CommandLine.Spec;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 /** Publishes selected events a second time. */
 @Command(
@@ -44,10 +42,9 @@ import java.util.concurrent.TimeUnit;
             "3:some events were rejected, or changed during the replay"
         })
 public final class ReplayCommand implements Callable<Integer> {
-    private static final int MAX_BATCH = 5_000;
 
     @Mixin
-    private ReplaySelection selection = new ReplaySelection();
+    private SelectionArguments selection = new SelectionArguments();
 
     @Mixin
     private DatabaseArgument database = new DatabaseArgument();
@@ -85,14 +82,12 @@ public final class ReplayCommand implements Callable<Integer> {
             throw UsageError.of(command, "--rate is " + rate + "; it must be at least 1.");
         }
         ReplayMarker marker = new ReplayMarker(name == null ? selection.fingerprint() : name);
-        PostgresAddress address = database.address();
+        DatabaseAddress address = database.address();
         OutboxTables outbox = pipeline.read();
         try (Connection connection = address.connect()) {
-            List<MappedTable> tables = outbox.selected(connection);
-            requireDeliverable(connection, tables, pipeline.slots(outbox));
-            Sql.lockSession(connection, "replay");
-            BatchedReplay replay = new BatchedReplay(connection, tables, marker);
-            long planned = replay.plan(selection);
+            Replay replay = new Replay(connection, outbox.selected(connection), marker);
+            ReplayPlan plan = replay.plan(selection.selection(), rate, pipeline.slots(outbox));
+            long planned = plan.events();
             output.put("name", marker.name());
             output.put("planned", planned);
             output.put("replayed", 0);
@@ -108,50 +103,18 @@ public final class ReplayCommand implements Callable<Integer> {
                 return output.finish("dry-run", 0);
             }
             confirmation.require();
-            return run(replay, planned);
+            return report(replay.apply(plan, output::say), planned);
         } catch (SQLException e) {
-            // Further lines of a server error can quote the row.
-            throw new CommandFailure(
-                    "Replay failed in " + address + ": "
-                            + String.valueOf(e.getMessage()).lines().findFirst().orElse(""),
-                    e);
+            throw new CommandFailure("Replay failed in " + address + ": " + SqlErrors.firstLine(e), e);
         }
     }
 
-    private int run(BatchedReplay replay, long planned) throws SQLException, InterruptedException {
-        int size = Math.min(rate, MAX_BATCH);
-        long replayed = 0;
-        long next = System.nanoTime();
-        for (long done = 0; done < planned; done += size) {
-            TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
-            next = System.nanoTime() + TimeUnit.SECONDS.toNanos(size) / rate;
-            BatchedReplay.Batch batch = replay.replay(done, size);
-            replayed += batch.replayed();
-            batch.refused().forEach(event -> output.say("  Rejected " + event.id() + ": " + event.reason()));
-            output.say("Replayed " + replayed + " of " + planned + " events.");
-        }
+    private int report(long replayed, long planned) {
         output.put("replayed", replayed);
         if (replayed < planned) {
             output.say("The other events were rejected, or their rows were updated or deleted during the replay.");
             return output.finish("incomplete", 3);
         }
         return output.finish("replayed", 0);
-    }
-
-    private static void requireDeliverable(Connection connection, List<MappedTable> tables, List<String> slots)
-            throws SQLException {
-        for (MappedTable table : tables) {
-            if (!ReplayMarker.fits(table)) {
-                throw new CommandFailure("Table " + table.name()
-                        + " has no JSON or text headers column for the replay marker. Add one, and name it in OutboxRouter's "
-                        + ColumnRole.HEADERS.option() + ".");
-            }
-        }
-        List<String> lost = new ShardReader(connection).lostSlots(slots);
-        if (!lost.isEmpty()) {
-            throw new CommandFailure(
-                    "Slot " + String.join(", ", lost)
-                            + " is lost or missing, so a replay would not be delivered. Check --connector, or run outboxctl slot recover.");
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.arguments.ConnectArgument;
+import io.outboxcdc.operations.slot.SlotConnector;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -1,9 +1,15 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.console.CommandOutput;
-import io.outboxcdc.cli.verify.Report;
-import io.outboxcdc.cli.verify.VerifyResult;
+import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.operations.slot.RecoveryFacts;
+import io.outboxcdc.operations.slot.RecoveryPlan;
+import io.outboxcdc.operations.slot.RecoveryPlanner;
+import io.outboxcdc.operations.slot.RecoveryTarget;
+import io.outboxcdc.operations.slot.SlotReplay;
+import io.outboxcdc.operations.slot.SlotWatcher;
+import io.outboxcdc.operations.verify.VerifyResult;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -24,7 +30,7 @@ record RecoveryReport(CommandOutput output) {
             output.say(
                     "  The offset is from another server, or from before a restore or failover. It will be deleted.");
         }
-        output.say(SlotReport.action(plan));
+        output.say(plan.summary());
         output.put("slot", target.slot());
         output.put("action", lowerCase(plan.action()));
         output.put("replayed", 0);
@@ -41,7 +47,8 @@ record RecoveryReport(CommandOutput output) {
     }
 
     /** Returns the exit code. */
-    int verified(RecoveryTarget target, Optional<Redelivery.Result> replay, VerifyResult result, Report findings) {
+    int verified(
+            RecoveryTarget target, Optional<SlotReplay.Result> replay, VerifyResult result, VerifyReport findings) {
         boolean atLeastOnce = !target.scope().tables().pipeline().requiresExactlyOnce()
                 || replay.filter(each -> each.repeats() > 0 || each.advancedTo().isEmpty())
                         .isPresent();
@@ -49,7 +56,7 @@ record RecoveryReport(CommandOutput output) {
         return finish(replay, result.verdict(atLeastOnce), result.tally().count(Kind.LOST));
     }
 
-    int undecided(Optional<Redelivery.Result> replay) {
+    int undecided(Optional<SlotReplay.Result> replay) {
         return finish(replay, VerifyResult.Verdict.UNDECIDED, 0);
     }
 
@@ -67,8 +74,8 @@ record RecoveryReport(CommandOutput output) {
         }
     }
 
-    private int finish(Optional<Redelivery.Result> replay, VerifyResult.Verdict verdict, long lost) {
-        output.put("replayed", replay.map(Redelivery.Result::events).orElse(0L));
+    private int finish(Optional<SlotReplay.Result> replay, VerifyResult.Verdict verdict, long lost) {
+        output.put("replayed", replay.map(SlotReplay.Result::events).orElse(0L));
         output.put("verdict", verdict.text());
         output.put("lost", lost);
         return output.finish("recovered", verdict.exitCode());

@@ -2,6 +2,8 @@ package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.operations.slot.SlotOperation;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,18 +45,18 @@ final class SlotAdvanceCommand implements Callable<Integer> {
         return arguments.run(this::deed);
     }
 
-    private Deed deed(Situation situation) {
+    private SlotOperation deed(SlotContext situation) {
         if (END.equals(to)) {
-            return new Deed.Advance(situation.server().end());
+            return new SlotOperation.Advance(situation.server().end());
         }
         if (to != null) {
             if (!to.matches("[0-9A-Fa-f]{1,7}/[0-9A-Fa-f]{1,8}")) {
                 throw new ParameterException(
                         command.commandLine(), "--to is '" + to + "'; give a position such as 0/19F3A10, or end.");
             }
-            return new Deed.Advance(Lsn.parse(to));
+            return new SlotOperation.Advance(Lsn.parse(to));
         }
-        return new Deed.Advance(
+        return new SlotOperation.Advance(
                 situation
                         .delivered()
                         .orElseThrow(
@@ -63,8 +65,8 @@ final class SlotAdvanceCommand implements Callable<Integer> {
     }
 
     /** The options that this deed needs beside those of all. */
-    static List<String> options(Deed deed) {
-        return deed instanceof Deed.Advance advance
+    static List<String> options(SlotOperation deed) {
+        return deed instanceof SlotOperation.Advance advance
                 ? List.of("--to", advance.to().toString())
                 : List.of();
     }

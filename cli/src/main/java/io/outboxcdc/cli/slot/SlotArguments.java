@@ -1,14 +1,19 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.tables.MappedTable;
-import io.outboxcdc.cli.tables.OutboxTables;
-import io.outboxcdc.cli.verify.Arrivals;
-import io.outboxcdc.cli.verify.CannotVerifyException;
-import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.operations.slot.Loss;
+import io.outboxcdc.operations.slot.SlotChange;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.operations.slot.SlotOperation;
+import io.outboxcdc.operations.slot.SlotPreconditions;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.CannotVerifyException;
+import io.outboxcdc.operations.verify.PublishedIds;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,7 +25,6 @@ import picocli.CommandLine.Spec;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,10 +33,8 @@ import java.util.function.Function;
 /** What every command about a slot asks for, and the one way in which all of them go: look, say, refuse or do. */
 final class SlotArguments {
 
-    private static final String INSUFFICIENT_PRIVILEGE = "42501";
-
     @Spec(Spec.Target.MIXEE)
-    private @Nullable CommandSpec command;
+    private CommandSpec command = CommandSpec.create();
 
     @Parameters(index = "0", paramLabel = "SLOT", description = "Name of the replication slot.")
     private String slot = "";
@@ -69,11 +71,11 @@ final class SlotArguments {
 
     /** Prepares to read the topics of these tables. */
     interface Kafka {
-        Arrivals arrivals(OutboxTables tables, Connection connection) throws SQLException;
+        PublishedIds arrivals(OutboxTables tables, Connection connection) throws SQLException;
     }
 
     /** For a deed that sends nothing again. */
-    int run(Function<Situation, Deed> wanted) throws InterruptedException {
+    int run(Function<SlotContext, SlotOperation> wanted) throws InterruptedException {
         return run(wanted, Optional.empty(), Duration.ZERO);
     }
 
@@ -84,51 +86,40 @@ final class SlotArguments {
      * @param arrivals what need not be sent again; empty where Kafka is not asked
      * @return the exit code
      */
-    int run(Function<Situation, Deed> wanted, Optional<Kafka> arrivals, Duration maxWritePause)
+    int run(Function<SlotContext, SlotOperation> wanted, Optional<Kafka> arrivals, Duration maxWritePause)
             throws InterruptedException {
         checkConfirmation();
-        PostgresAddress address = database.address();
-        Optional<Situation.Reader> reader = reader();
+        DatabaseAddress address = database.address();
+        Optional<SlotContext.Reader> reader = reader();
         OutboxTables tables = new OutboxTables(
                 reader.map(each -> connector.get().pipeline())
                         .filter(pipeline -> !pipeline.routers().isEmpty()),
                 tableNames);
         try (Connection connection = address.connect()) {
-            SlotDatabase slotDatabase = new SlotDatabase(
-                    connection,
-                    slot,
-                    tableNames.isEmpty()
-                            ? tables.routed(connection)
-                            : tables.selected(connection).stream()
-                                    .map(MappedTable::id)
-                                    .toList());
-            Situation found = slotDatabase.read(reader);
-            Deed deed = wanted.apply(found);
-            Loss loss = new LossReading(connection, slot).of(found, deed);
-            SlotReport report = new SlotReport(spec().commandLine().getOut(), slot);
-            report.found(address, found);
-            report.cost(deed, found, loss);
-            refuse(found, deed, loss);
-
-            Optional<SlotChange.Replay> replay = Optional.empty();
-            boolean refuses = false;
-            if (deed instanceof Deed.Recreate recreate
+            SlotChange change = new SlotChange(connection, address, slot, tables, this::reader);
+            SlotChange.Plan plan = change.plan(reader, wanted);
+            SlotReport report = new SlotReport(command.commandLine().getOut(), slot);
+            report.found(address, plan.found());
+            report.cost(plan.operation(), plan.found(), plan.loss());
+            SlotChange.refuse(slot, plan.blockers());
+            requireConsent(plan.found(), plan.loss());
+            Optional<SlotChange.PlannedReplay> replay = Optional.empty();
+            if (plan.operation() instanceof SlotOperation.Recreate recreate
                     && recreate.sendAgainSince().isPresent()) {
-                Instant since = recreate.sendAgainSince().get();
-                Redelivery redelivery =
-                        new Redelivery(connection, slot, found.server().oldestOpen(), tables, maxWritePause);
-                Optional<List<String>> topics = arrivals.isEmpty()
+                Optional<PublishedIds> published = arrivals.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(redelivery.leaveOut(arrivals.get().arrivals(tables, connection), since));
-                Redelivery.Rehearsal rehearsal = redelivery.rehearse(since);
-                report.sendsAgain(rehearsal, topics, maxWritePause);
-                tables.connector().filter(Pipeline::takesSnapshot).ifPresent(pipeline -> report.warn(Guards.SNAPSHOT));
-                refuses = !rehearsal.refused().isEmpty();
+                        : Optional.of(arrivals.get().arrivals(tables, connection));
                 replay = Optional.of(
-                        () -> redelivery.perform(since, found.publication().orElseThrow(), address, report::progress));
+                        change.planReplay(plan, recreate.sendAgainSince().get(), published, maxWritePause));
+                report.sendsAgain(replay.get().rehearsal(), replay.get().topics(), maxWritePause);
+                tables.connector()
+                        .filter(Pipeline::takesSnapshot)
+                        .ifPresent(pipeline -> report.warn(SlotPreconditions.SNAPSHOT));
             }
+            boolean refuses =
+                    replay.isPresent() && !replay.get().rehearsal().refused().isEmpty();
             if (confirm == null) {
-                report.dryRun(deed, found, !loss.isNone() || refuses);
+                report.dryRun(plan.operation(), plan.found(), !plan.loss().isNone() || refuses);
                 return 0;
             }
             if (refuses && !acceptLoss) {
@@ -136,12 +127,7 @@ final class SlotArguments {
                         "Slot " + slot
                                 + " is unchanged: the outbox rejects the events listed above. Change its constraints, or pass --accept-loss.");
             }
-            SlotChange change = new SlotChange(slot, slotDatabase, this::reader, report);
-            if (deed instanceof Deed.Recreate) {
-                SlotChange.awaitOpenTransactions(connection, slot, report::progress);
-            }
-            change.apply(deed, found, loss, replay);
-            report.done(deed, slotDatabase.read(reader), loss);
+            report.done(plan.operation(), change.apply(plan, replay, report::progress), plan.loss());
             return 0;
         } catch (CannotVerifyException e) {
             throw new CommandFailure(
@@ -151,16 +137,16 @@ final class SlotArguments {
         } catch (SQLException e) {
             throw new CommandFailure(
                     "Slot " + slot + " in " + address + ": " + e.getMessage()
-                            + (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())
+                            + (SqlErrors.lacksPrivilege(e)
                                     ? " Log in as outbox_cdc, or another role with REPLICATION."
                                     : ""),
                     e);
         }
     }
 
-    private Optional<Situation.Reader> reader() {
+    private Optional<SlotContext.Reader> reader() {
         if (withoutConnector
-                ? spec().commandLine().getParseResult().hasMatchedOption("--connect-url")
+                ? command.commandLine().getParseResult().hasMatchedOption("--connect-url")
                 : !connector.isGiven()) {
             throw UsageError.of(
                     command,
@@ -173,8 +159,7 @@ final class SlotArguments {
         return withoutConnector ? Optional.empty() : Optional.of(connector.get().read());
     }
 
-    private void refuse(Situation found, Deed deed, Loss loss) {
-        SlotChange.refuse(slot, Guards.problems(slot, found, deed, loss));
+    private void requireConsent(SlotContext found, Loss loss) {
         if (confirm == null) {
             return;
         }
@@ -191,19 +176,12 @@ final class SlotArguments {
     private void checkConfirmation() {
         if (confirm != null && !confirm.equals(slot)) {
             throw new ParameterException(
-                    spec().commandLine(),
+                    command.commandLine(),
                     "--confirm is '" + confirm + "', and the slot is '" + slot + "'. Nothing was changed.");
         }
         if (confirm != null && server == null) {
             throw new ParameterException(
-                    spec().commandLine(), "--confirm requires --server. Run without --confirm to get its value.");
+                    command.commandLine(), "--confirm requires --server. Run without --confirm to get its value.");
         }
-    }
-
-    private CommandSpec spec() {
-        if (command == null) {
-            throw new IllegalStateException("Used outside of a command line.");
-        }
-        return command;
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.operations.slot.SlotOperation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -19,6 +20,6 @@ final class SlotDropCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return arguments.run(situation -> new Deed.Drop());
+        return arguments.run(situation -> new SlotOperation.Drop());
     }
 }

@@ -1,5 +1,7 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
@@ -10,13 +12,22 @@ import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.tables.OutboxTables;
-import io.outboxcdc.cli.tables.Sql;
-import io.outboxcdc.cli.verify.CannotVerifyException;
-import io.outboxcdc.cli.verify.Report;
-import io.outboxcdc.cli.verify.VerifyOptions;
-import io.outboxcdc.cli.verify.VerifyProgress;
-import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.cli.report.VerifyReport;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.slot.RecoveryOptions;
+import io.outboxcdc.operations.slot.RecoveryPlan;
+import io.outboxcdc.operations.slot.RecoveryPlanner;
+import io.outboxcdc.operations.slot.RecoveryService;
+import io.outboxcdc.operations.slot.RecoverySession;
+import io.outboxcdc.operations.slot.RecoveryTarget;
+import io.outboxcdc.operations.slot.SlotChange;
+import io.outboxcdc.operations.slot.SlotConnector;
+import io.outboxcdc.operations.slot.SlotRecovery;
+import io.outboxcdc.operations.slot.SlotReplay;
+import io.outboxcdc.operations.slot.SlotWatcher;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.CannotVerifyException;
+import io.outboxcdc.operations.verify.VerifyOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -129,17 +140,17 @@ final class SlotRecoverCommand implements Callable<Integer> {
         RecoveryOptions options = new RecoveryOptions(
                 Optional.ofNullable(since), acceptLoss, Optional.ofNullable(removed), writePause.limit(), watch);
         checkWatchOptions();
-        PostgresAddress address = database.address();
+        DatabaseAddress address = database.address();
         Properties client = kafka.client();
         if (watch) {
             return watch(options, name -> target(address, client, connector.named(name)));
         }
         RecoveryTarget target = target(address, client, connector.get());
         try (Connection connection = RecoverySession.open(address, Duration.ZERO)) {
-            Sql.lockSession(connection, target.lockName());
-            return recover(new RecoveryPlanner(connection, target, options, new VerifyProgress(output.text())));
+            target.lock().acquire(connection);
+            return recover(new RecoveryPlanner(connection, target, options, new ProgressLog(output.text())));
         } catch (SQLException | CannotVerifyException e) {
-            String cause = e instanceof SQLException sql ? Sql.firstLine(sql) : e.getMessage();
+            String cause = e instanceof SQLException sql ? SqlErrors.firstLine(sql) : e.getMessage();
             throw new CommandFailure("Cannot recover slot " + target.slot() + " in " + address + ": " + cause, e);
         }
     }
@@ -160,18 +171,18 @@ final class SlotRecoverCommand implements Callable<Integer> {
         SlotChange.refuse(planner.target().slot(), plan.refusals());
         confirmation.require();
         SlotRecovery recovery = new SlotRecovery(planner, output::say);
-        Optional<Redelivery.Result> replay = recovery.apply(plan);
+        Optional<SlotReplay.Result> replay = recovery.apply(plan);
         output.say("Verifying.");
         if (!recovery.awaitTask()) {
             output.say("The task is not reading the slot yet, so delivery cannot be verified. Run outboxctl doctor.");
             return report.undecided(replay);
         }
-        Report findings = new Report();
+        VerifyReport findings = new VerifyReport();
         return report.verified(planner.target(), replay, planner.verify(findings), findings);
     }
 
     private int watch(RecoveryOptions options, Function<String, RecoveryTarget> targets) throws InterruptedException {
-        VerifyProgress progress = new VerifyProgress(output.text());
+        ProgressLog progress = new ProgressLog(output.text());
         RecoveryService service = new RecoveryService(
                 connector.get(),
                 targets,
@@ -200,7 +211,7 @@ final class SlotRecoverCommand implements Callable<Integer> {
         }
     }
 
-    private RecoveryTarget target(PostgresAddress address, Properties client, SlotConnector reader) {
+    private RecoveryTarget target(DatabaseAddress address, Properties client, SlotConnector reader) {
         Pipeline pipeline = reader.pipeline();
         if (pipeline.routers().isEmpty()
                 || pipeline.slot().isEmpty()
@@ -212,15 +223,8 @@ final class SlotRecoverCommand implements Callable<Integer> {
         OutboxTables tables = OutboxTables.of(Optional.of(pipeline));
         List<String> slots = List.of(slot == null ? tables.slot() : slot);
         return new RecoveryTarget(
-                address,
                 reader,
                 VerifyOptions.of(
-                        address.jdbcUrl(),
-                        tables,
-                        Optional.empty(),
-                        slots,
-                        client,
-                        topics.topics(tables.connector()),
-                        wait));
+                        address, tables, Optional.empty(), slots, client, topics.topics(tables.connector()), wait));
     }
 }

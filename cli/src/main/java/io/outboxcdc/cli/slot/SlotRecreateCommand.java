@@ -3,8 +3,9 @@ package io.outboxcdc.cli.slot;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.verify.Arrivals;
-import io.outboxcdc.cli.verify.VerifyProgress;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.slot.SlotOperation;
+import io.outboxcdc.operations.verify.PublishedIds;
 import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -54,7 +55,8 @@ final class SlotRecreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Deed deed = new Deed.Recreate(Optional.ofNullable(sendAgainSince).map(this::time));
+        SlotOperation deed =
+                new SlotOperation.Recreate(Optional.ofNullable(sendAgainSince).map(this::time));
         return arguments.run(situation -> deed, arrivals(), writePause.limit());
     }
 
@@ -68,9 +70,9 @@ final class SlotRecreateCommand implements Callable<Integer> {
             return Optional.empty();
         }
         Properties client = kafka.client();
-        VerifyProgress progress = new VerifyProgress(command.commandLine().getErr());
+        ProgressLog progress = new ProgressLog(command.commandLine().getErr());
         return Optional.of((tables, connection) ->
-                new Arrivals(client, tables.narrow(connection, topics.topics(tables.connector())), progress));
+                new PublishedIds(client, tables.narrow(connection, topics.topics(tables.connector())), progress));
     }
 
     private Instant time(String text) {

@@ -1,12 +1,16 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.console.TerminalText;
-import io.outboxcdc.cli.replay.ReplayQueue;
-import io.outboxcdc.cli.slot.Situation.Slot;
-import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.slot.Loss;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.operations.slot.SlotContext.Slot;
+import io.outboxcdc.operations.slot.SlotOperation;
+import io.outboxcdc.operations.slot.SlotReplay;
 
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -32,7 +36,7 @@ final class SlotReport {
     }
 
     /** What is there. */
-    void found(PostgresAddress address, Situation situation) {
+    void found(DatabaseAddress address, SlotContext situation) {
         line("slot " + name + " in " + address + ", server "
                 + situation.server().identifier());
         situation
@@ -58,8 +62,8 @@ final class SlotReport {
     }
 
     /** What it costs. */
-    void cost(Deed deed, Situation situation, Loss loss) {
-        String what = deed instanceof Deed.Advance advance ? "advance to " + advance.to() : deed.word();
+    void cost(SlotOperation deed, SlotContext situation, Loss loss) {
+        String what = deed instanceof SlotOperation.Advance advance ? "advance to " + advance.to() : deed.word();
         Optional<Instant> again = loss.sentAgainSince();
         line("  " + what + "  "
                 + again.map(since -> "replays the events written since " + since + ", and ")
@@ -71,7 +75,7 @@ final class SlotReport {
             line(
                     "  Skipped events stay in the outbox unless they were deleted. To replay them, run outboxctl slot recover.");
         }
-        if (deed instanceof Deed.Drop
+        if (deed instanceof SlotOperation.Drop
                 && situation.reader().isPresent()
                 && situation.delivered().isEmpty()) {
             line(
@@ -81,7 +85,7 @@ final class SlotReport {
     }
 
     /** What is sent again when it is done; where no topics were read, all that the outbox has, delivered or not. */
-    void sendsAgain(Redelivery.Rehearsal rehearsal, Optional<List<String>> topics, Duration maxWritePause) {
+    void sendsAgain(SlotReplay.Rehearsal rehearsal, Optional<List<String>> topics, Duration maxWritePause) {
         List<ReplayQueue.Refusal> refused = rehearsal.refused();
         line("  Replays " + rehearsal.events() + " events"
                 + topics.map(SlotReport::which).orElse(ALL_OF_THEM));
@@ -131,32 +135,8 @@ final class SlotReport {
         out.flush();
     }
 
-    /** That one may not stop here. */
-    void replaces() {
-        line(
-                "Recreating the slot and replaying. If this is interrupted, keep the connector stopped and rerun the command.");
-        out.flush();
-    }
-
-    static String action(RecoveryPlan plan) {
-        return switch (plan.action()) {
-            case NONE -> "Nothing to recover: the connector is reading the slot, and no event is known to be lost.";
-            case RESUME -> "The slot is intact. Only the connector needs to be resumed.";
-            case RESTART -> "The slot is intact. Only the connector needs to be restarted.";
-            case REPLAY -> "The slot is usable and will be kept, but it may have skipped events.";
-            case RECREATE -> "The slot is missing or unusable and will be recreated.";
-        };
-    }
-
-    static String replayed(Redelivery.Result result) {
-        return "Replayed " + result.events() + " events."
-                + (result.advancedTo().isPresent()
-                        ? ""
-                        : " The slot holds changes that the outbox lacks, so it keeps its position and delivers its contents before the replayed events.");
-    }
-
     /** How to do what was only looked at. */
-    void dryRun(Deed deed, Situation situation, boolean loses) {
+    void dryRun(SlotOperation deed, SlotContext situation, boolean loses) {
         List<String> options = new ArrayList<>(SlotAdvanceCommand.options(deed));
         if (loses) {
             options.add("--accept-loss");
@@ -164,7 +144,7 @@ final class SlotReport {
         options.addAll(List.of("--server", situation.server().identifier(), "--confirm", name));
         line("Nothing was changed. To proceed, rerun the command with these options:");
         line("  " + String.join(" ", options));
-        if (deed instanceof Deed.Recreate) {
+        if (deed instanceof SlotOperation.Recreate) {
             line(
                     "Keep the connector stopped until then: without a stored offset it creates its own slot and skips the missing events.");
         }
@@ -172,25 +152,25 @@ final class SlotReport {
     }
 
     /** What there is afterwards, and what remains to be done. */
-    void done(Deed deed, Situation after, Loss loss) {
+    void done(SlotOperation deed, SlotContext after, Loss loss) {
         line("Done: "
                 + after.slot()
                         .map(slot ->
                                 "slot " + name + " " + slot(slot, after.server().end()))
                         .orElse("there is no slot " + name + " any more")
                 + ".");
-        if (deed instanceof Deed.Advance) {
+        if (deed instanceof SlotOperation.Advance) {
             line("The server removes WAL after the next checkpoint.");
         }
         next(deed, loss).ifPresent(step -> line("Next: " + step));
         out.flush();
     }
 
-    private Optional<String> next(Deed deed, Loss loss) {
-        if (deed instanceof Deed.Drop) {
+    private Optional<String> next(SlotOperation deed, Loss loss) {
+        if (deed instanceof SlotOperation.Drop) {
             return Optional.empty();
         }
-        if (deed instanceof Deed.Recreate recreate) {
+        if (deed instanceof SlotOperation.Recreate recreate) {
             return Optional.of(
                     recreate.sendAgainSince().isEmpty()
                             ? "run outboxctl slot recover to replay the skipped events. After a manual replay instead, delete the slot's"
@@ -201,11 +181,6 @@ final class SlotReport {
                 loss.isNone()
                         ? "resume the connector."
                         : "run outboxctl slot recover to replay the skipped events. Until then, retention deletes nothing.");
-    }
-
-    void resumed(Situation.Reader reader) {
-        warn("connector " + reader.name()
-                + " was resumed by something else. The replay is complete, and the connector will deliver it.");
     }
 
     void warn(String warning) {

@@ -2,6 +2,7 @@ package io.outboxcdc.cli.status;
 
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.admin.inbox.ParkedMessages;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.read.InsertCounts;
 import io.outboxcdc.admin.internal.state.InsertCount;
 import io.outboxcdc.admin.internal.state.Reading;
@@ -9,10 +10,9 @@ import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.tables.OutboxTables;
-import io.outboxcdc.cli.topics.EventTopics;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.service.ConnectionFailure;
-import io.outboxcdc.stack.PostgresAddress;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ import java.util.Optional;
 
 /** Reads the write rate, unresolved dead letters and parked messages. Each may be unknown without affecting the others. */
 final class Backlogs implements AutoCloseable {
-    private final PostgresAddress database;
+    private final DatabaseAddress database;
     private final OutboxTables tables;
     private final Map<String, String> kafka;
     private @Nullable TopicScanner scanner;
@@ -35,7 +35,7 @@ final class Backlogs implements AutoCloseable {
         T on(Connection connection) throws SQLException;
     }
 
-    Backlogs(PostgresAddress database, OutboxTables tables, Map<String, String> kafka) {
+    Backlogs(DatabaseAddress database, OutboxTables tables, Map<String, String> kafka) {
         this.database = database;
         this.tables = tables;
         this.kafka = kafka;

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.internal.health.Health;
 import io.outboxcdc.admin.internal.health.Stage;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.sample.Sampler;
@@ -20,8 +21,7 @@ import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Interruption;
-import io.outboxcdc.cli.tables.OutboxTables;
-import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.operations.table.OutboxTables;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -108,7 +108,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        PostgresAddress address = database.address();
+        DatabaseAddress address = database.address();
         Map<String, String> client = new HashMap<>();
         if (kafka.areGiven()) {
             kafka.client().forEach((key, value) -> client.put(key.toString(), value.toString()));
@@ -154,7 +154,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     /** All shards, unless --connector or --slot names one. */
-    private Map<String, String> connectorsBySlot(PostgresAddress address, OutboxTables tables) {
+    private Map<String, String> connectorsBySlot(DatabaseAddress address, OutboxTables tables) {
         String name = slot == null ? tables.slot() : slot;
         if (Shard.of(connector).isPartial()) {
             return Map.of(name, connector);

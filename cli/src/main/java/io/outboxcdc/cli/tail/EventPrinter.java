@@ -3,9 +3,9 @@ package io.outboxcdc.cli.tail;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.cli.console.TerminalText;
-import io.outboxcdc.cli.demo.ArrivedEvent;
-import io.outboxcdc.cli.demo.LiveTable;
-import io.outboxcdc.cli.topics.RecordView;
+import io.outboxcdc.cli.report.LiveTable;
+import io.outboxcdc.operations.topic.ArrivedEvent;
+import io.outboxcdc.operations.topic.RecordView;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ final class EventPrinter {
         this.history = history;
     }
 
-    void print(ConsumerRecord<String, byte[]> record, ArrivedEvent event) {
+    void print(ConsumerRecord<byte[], byte[]> record, ArrivedEvent event) {
         ObjectNode payload = payloads ? payload(record.value()) : mapper.createObjectNode();
         if (json) {
             ObjectNode line = mapper.valueToTree(RecordView.of(record));

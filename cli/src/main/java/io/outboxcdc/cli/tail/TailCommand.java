@@ -1,5 +1,7 @@
 package io.outboxcdc.cli.tail;
 
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
+import io.outboxcdc.admin.internal.kafka.TopicFollower;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
@@ -11,11 +13,13 @@ import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.demo.ArrivedEvent;
-import io.outboxcdc.cli.demo.EventReader;
-import io.outboxcdc.cli.tables.OutboxTables;
-import io.outboxcdc.cli.topics.EventTopics;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.topic.ArrivedEvent;
+import io.outboxcdc.operations.topic.EventTopics;
 import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,8 +32,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /** Shows the events of a pipeline. */
 @Command(
@@ -45,8 +48,6 @@ public final class TailCommand implements Callable<Integer> {
     private static final Duration STALL = Duration.ofMinutes(1);
 
     private final Interruption interruption;
-    private final AtomicLong left = new AtomicLong();
-    private volatile long lastRecordNanos;
 
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
@@ -108,16 +109,7 @@ public final class TailCommand implements Callable<Integer> {
         Optional<Instant> start = Optional.ofNullable(since == null && (fromBeginning || exit) ? Instant.EPOCH : since);
         EventPrinter printer =
                 new EventPrinter(command.commandLine().getOut(), output.isJson(), payloads, start.isPresent());
-        String typeHeader = typeHeader(model);
-        left.set(events);
-        try (EventReader reader = EventReader.startAt(client, wanted, start, (record, nanos) -> {
-            ArrivedEvent event = ArrivedEvent.of(record, typeHeader, nanos);
-            if (left.get() > 0 && isShown(event, wanted)) {
-                printer.print(record, event);
-                left.decrementAndGet();
-            }
-            lastRecordNanos = System.nanoTime();
-        })) {
+        try (TopicFollower follower = TopicFollower.matching(client, wanted::contains, start)) {
             interruption.endsInOrder();
             command.commandLine()
                     .getErr()
@@ -126,22 +118,33 @@ public final class TailCommand implements Callable<Integer> {
                             start.isPresent() ? "events" : "new events (--from-beginning: all)",
                             wanted,
                             client.getProperty(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG));
-            follow(reader);
-        } catch (EventReader.ReaderFailure e) {
-            throw new CommandFailure(String.valueOf(e.getMessage()), e);
+            interruption.breakingOff(() -> follow(follower, printer, wanted, typeHeader(model)));
+        } catch (InterruptException e) {
+            Thread.interrupted();
+            throw new InterruptedException();
+        } catch (KafkaException e) {
+            throw new CommandFailure(KafkaClients.failure(client, e), e);
         }
         return 0;
     }
 
-    private void follow(EventReader reader) throws InterruptedException {
-        CompletableFuture<Void> end = exit ? reader.caughtUp() : new CompletableFuture<>();
-        lastRecordNanos = System.nanoTime();
+    private void follow(TopicFollower follower, EventPrinter printer, EventTopics wanted, String typeHeader) {
+        BooleanSupplier atEnd = exit ? follower.markEnd() : () -> false;
+        long lastRecordNanos = System.nanoTime();
+        long left = events;
         // checkError() reports a closed pipe, as after head(1).
-        while (left.get() > 0
-                && !end.isDone()
-                && !interruption.await(POLL)
+        while (left > 0
+                && !atEnd.getAsBoolean()
+                && !interruption.isRequested()
                 && !command.commandLine().getOut().checkError()) {
-            reader.check();
+            for (ConsumerRecord<byte[], byte[]> record : follower.poll(POLL)) {
+                ArrivedEvent event = ArrivedEvent.of(record, typeHeader, System.nanoTime());
+                if (left > 0 && isShown(event, wanted)) {
+                    printer.print(record, event);
+                    left--;
+                }
+                lastRecordNanos = System.nanoTime();
+            }
             if (exit && System.nanoTime() - lastRecordNanos > STALL.toNanos()) {
                 throw new CommandFailure(
                         "Kafka returned no records for " + STALL.toSeconds() + " s. The output is incomplete.");

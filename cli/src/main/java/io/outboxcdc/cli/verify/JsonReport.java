@@ -4,6 +4,9 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.outboxcdc.client.ledger.Finding;
 import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.operations.verify.FindingSink;
+import io.outboxcdc.operations.verify.VerifyOptions;
+import io.outboxcdc.operations.verify.VerifyResult;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

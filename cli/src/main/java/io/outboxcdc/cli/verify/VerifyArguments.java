@@ -5,8 +5,10 @@ import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.cli.tables.OutboxTables;
-import io.outboxcdc.cli.topics.EventTopics;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.verify.OrderSource;
+import io.outboxcdc.operations.verify.VerifyOptions;
 import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -119,7 +121,7 @@ final class VerifyArguments {
         OutboxTables outbox = pipeline.read();
         EventTopics eventTopics = topics.topics(outbox.connector());
         return new VerifyOptions(
-                database.address().jdbcUrl(),
+                database.address(),
                 outbox,
                 Optional.empty(),
                 pipeline.slots(outbox),

@@ -3,7 +3,12 @@ package io.outboxcdc.cli.verify;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.client.ledger.Finding;
+import io.outboxcdc.cli.report.VerifyReport;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.verify.FindingSink;
+import io.outboxcdc.operations.verify.Verification;
+import io.outboxcdc.operations.verify.VerifyOptions;
+import io.outboxcdc.operations.verify.VerifyResult;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,8 +23,6 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 
 /** Compares the rows of a running pipeline's outbox with the records in Kafka. */
@@ -68,8 +71,8 @@ public final class VerifyCommand implements Callable<Integer> {
         clearAPlaceForTheJson();
         VerifyOptions options = arguments.options(kafka.client());
         PrintWriter out = command.commandLine().getOut();
-        VerifyProgress progress = new VerifyProgress(command.commandLine().getErr());
-        Report report = new Report();
+        ProgressLog progress = new ProgressLog(command.commandLine().getErr());
+        VerifyReport report = new VerifyReport();
         try {
             if (json == null) {
                 VerifyResult result = verify(options, progress, report);
@@ -77,25 +80,22 @@ public final class VerifyCommand implements Callable<Integer> {
                 return result.verdict(atLeastOnce).exitCode();
             }
             try (JsonReport all = new JsonReport(options.tempFolder())) {
-                VerifyResult result = verify(options, progress, both(report, all));
+                VerifyResult result = verify(options, progress, FindingSink.both(report, all));
                 write(all, options, result);
                 if (!json.equals(STANDARD_OUTPUT)) {
                     report.print(out, result, atLeastOnce);
                 }
                 return result.verdict(atLeastOnce).exitCode();
             }
-        } catch (CannotVerifyException | UncheckedIOException e) {
+        } catch (UncheckedIOException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private VerifyResult verify(VerifyOptions options, VerifyProgress progress, FindingSink sink)
+    private VerifyResult verify(VerifyOptions options, ProgressLog progress, FindingSink sink)
             throws InterruptedException {
-        AbandonedEvents abandoned =
-                new AbandonedEvents(options.tables().connector().isPresent() ? arguments.divergences() : List.of());
-        VerifyResult result = new Verification(options, progress, both(sink, abandoned)).run();
-        abandoned.events().forEach(event -> sink.abandoned(event.id(), event.place()));
-        return abandoned.note(options.wholeTable()).map(result::withNote).orElse(result);
+        return new Verification(options, progress, sink)
+                .run(options.tables().connector().isPresent() ? arguments.divergences() : List.of());
     }
 
     /** Before the comparison, which may take long, and whose result would be gone; when it fails, an earlier result must not pass for its own. */
@@ -135,33 +135,5 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private CommandFailure unwritable(IOException e) {
         return new CommandFailure("--json: the file " + json + " cannot be written: " + e.getMessage(), e);
-    }
-
-    private static FindingSink both(FindingSink one, FindingSink other) {
-        return new FindingSink() {
-            @Override
-            public void restart() {
-                one.restart();
-                other.restart();
-            }
-
-            @Override
-            public void read(UUID key, long timestamp) {
-                one.read(key, timestamp);
-                other.read(key, timestamp);
-            }
-
-            @Override
-            public void abandoned(String id, Place place) {
-                one.abandoned(id, place);
-                other.abandoned(id, place);
-            }
-
-            @Override
-            public void take(Finding finding, String id, Optional<Place> place) {
-                one.take(finding, id, place);
-                other.take(finding, id, place);
-            }
-        };
     }
 }

@@ -52,7 +52,7 @@ class ConnectionSettingsTest {
 
         List<String> addresses() {
             return List.of(
-                    database.address().host(),
+                    database.address().url().servers().get(0).replace(":5432", ""),
                     kafka.client().getProperty("bootstrap.servers"),
                     connect.url().toString());
         }

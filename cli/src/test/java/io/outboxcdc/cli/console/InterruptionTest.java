@@ -1,6 +1,5 @@
 package io.outboxcdc.cli.console;
 
-import io.outboxcdc.stack.StackException;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,7 +18,7 @@ class InterruptionTest {
         interruption.breakingOff(() -> {
             interruption.request();
             assertThat(Thread.currentThread().isInterrupted()).isTrue();
-            throw new StackException("The start of Kafka was interrupted.");
+            throw new CommandFailure("The start of Kafka was interrupted.");
         });
 
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
@@ -29,8 +28,8 @@ class InterruptionTest {
     @Test
     void aFailureThatNobodyAskedForIsOne() {
         assertThatThrownBy(() -> interruption.breakingOff(() -> {
-                    throw new StackException("Kafka did not come up.");
+                    throw new CommandFailure("Kafka did not come up.");
                 }))
-                .isInstanceOf(StackException.class);
+                .isInstanceOf(CommandFailure.class);
     }
 }

@@ -1,6 +1,9 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.operations.slot.Loss;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.operations.slot.SlotOperation;
 import org.junit.jupiter.api.Test;
 
 import java.io.PrintWriter;
@@ -16,8 +19,8 @@ class SlotReportTest {
 
     private static final Instant SINCE = Instant.parse("2026-01-31T12:00:00Z");
     private static final Loss TWO = new Loss(2048, Optional.of(new Loss.Count(2, false)), "");
-    private static final Situation SITUATION = new Situation(
-            new Situation.Server(
+    private static final SlotContext SITUATION = new SlotContext(
+            new SlotContext.Server(
                     "7000",
                     "shop",
                     false,
@@ -58,7 +61,8 @@ class SlotReportTest {
 
     private static String cost(Optional<Instant> sendAgainSince, Loss loss) {
         StringWriter text = new StringWriter();
-        new SlotReport(new PrintWriter(text), "outbox").cost(new Deed.Recreate(sendAgainSince), SITUATION, loss);
+        new SlotReport(new PrintWriter(text), "outbox")
+                .cost(new SlotOperation.Recreate(sendAgainSince), SITUATION, loss);
         return text.toString();
     }
 }

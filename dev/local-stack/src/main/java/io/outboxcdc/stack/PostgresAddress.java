@@ -1,19 +1,17 @@
 package io.outboxcdc.stack;
 
-import io.outboxcdc.admin.connect.Poll;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.service.PostgresUrl;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -26,10 +24,6 @@ import java.util.TreeMap;
  */
 public record PostgresAddress(
         String host, int port, String database, String user, String password, SortedMap<String, String> tls) {
-
-    private static final String LOGIN_TIMEOUT_SECONDS = "10";
-    /** Class of SQLSTATE, see PostgreSQL's documentation, appendix A. */
-    private static final String REFUSED_LOGIN = "28";
 
     private static final String TLS = "ssl";
 
@@ -83,13 +77,13 @@ public record PostgresAddress(
     public static PostgresAddress of(PostgresUrl url) {
         String servers = String.join(",", url.servers());
         int colon = servers.lastIndexOf(':');
-        String user = url.parameter("user").orElseGet(() -> System.getProperty("user.name"));
+        DatabaseAddress address = new DatabaseAddress(url);
         return new PostgresAddress(
                 servers.substring(0, colon),
                 Integer.parseInt(servers.substring(colon + 1)),
-                url.database().isEmpty() ? user : url.database(),
-                user,
-                url.withDefault("user", user).effectivePassword(),
+                address.database(),
+                address.user(),
+                address.password(),
                 new TreeMap<>(url.withoutCredentials().parameters()));
     }
 
@@ -113,9 +107,7 @@ public record PostgresAddress(
 
     /** Opens a connection, in ten seconds or not at all; the caller closes it. */
     public Connection connect() throws SQLException {
-        Properties bounds = new Properties();
-        bounds.setProperty("loginTimeout", LOGIN_TIMEOUT_SECONDS);
-        return DriverManager.getConnection(jdbcUrl(), bounds);
+        return DatabaseAddress.open(jdbcUrl(), Map.of());
     }
 
     /**
@@ -124,19 +116,7 @@ public record PostgresAddress(
      * @throws StackException at once when the server refuses the login
      */
     public boolean awaitReady(Duration atMost) {
-        return Poll.until(
-                () -> {
-                    try (Connection connection = connect()) {
-                        return connection.isValid(0);
-                    } catch (SQLException e) {
-                        if (String.valueOf(e.getSQLState()).startsWith(REFUSED_LOGIN)) {
-                            throw new StackException(
-                                    "PostgreSQL refuses the login at " + this + ": " + e.getMessage(), e);
-                        }
-                        return false;
-                    }
-                },
-                atMost);
+        return new DatabaseAddress(PostgresUrl.parse(jdbcUrl(), Map.of())).awaitReady(atMost, StackException::new);
     }
 
     @Override

@@ -5,6 +5,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.relay.config.RelayOption;
 import io.outboxcdc.relay.serve.RelayMetric;
 import io.outboxcdc.router.OutboxRouter;
@@ -16,7 +17,6 @@ import picocli.CommandLine;
 
 import java.io.File;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ final class PublicSurface {
     static SortedSet<String> of(Path home) throws IOException, ClassNotFoundException {
         PublicSurface surface = new PublicSurface();
         surface.addTypes();
-        surface.addCommand(new CommandLine(Outboxctl.class, new UnusedCommands()));
+        surface.addCommand(Outboxctl.commandLine(Map.of(), new Interruption()));
         surface.addRouter();
         surface.addServices();
         surface.addFindingCodes(home);
@@ -143,20 +143,5 @@ final class PublicSurface {
 
     private void add(String kind, Stream<?> names) {
         names.forEach(name -> lines.add(kind + " " + name));
-    }
-
-    /** Commands are only described here, never run, so their collaborators stay null. */
-    private static final class UnusedCommands implements CommandLine.IFactory {
-
-        @Override
-        public <K> K create(Class<K> type) throws Exception {
-            try {
-                return CommandLine.defaultFactory().create(type);
-            } catch (NoSuchMethodException e) {
-                Constructor<?> constructor = type.getDeclaredConstructors()[0];
-                constructor.setAccessible(true);
-                return type.cast(constructor.newInstance(new Object[constructor.getParameterCount()]));
-            }
-        }
     }
 }

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.cli.demo.EventReader;
+import io.outboxcdc.devcli.demo.EventReader;
 import io.outboxcdc.it.Shell;
 import io.outboxcdc.it.sql.BaseBackup;
 import io.outboxcdc.it.sql.PostgresVersion;

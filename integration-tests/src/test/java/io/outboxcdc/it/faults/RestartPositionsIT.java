@@ -3,7 +3,7 @@ package io.outboxcdc.it.faults;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.cli.demo.EventReader;
+import io.outboxcdc.devcli.demo.EventReader;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.assertj.core.api.SoftAssertions;

@@ -1,11 +1,11 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.cli.demo.ArrivedEvent;
-import io.outboxcdc.cli.demo.EventReader;
 import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.client.ledger.Verdict;
+import io.outboxcdc.devcli.demo.EventReader;
 import io.outboxcdc.it.TestHome;
+import io.outboxcdc.operations.topic.ArrivedEvent;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;

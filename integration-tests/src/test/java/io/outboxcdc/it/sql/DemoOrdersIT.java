@@ -1,9 +1,9 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.cli.demo.CommitClock;
-import io.outboxcdc.cli.demo.DemoSchema;
-import io.outboxcdc.cli.demo.OrderWriters;
 import io.outboxcdc.client.ledger.Ledger;
+import io.outboxcdc.devcli.demo.CommitClock;
+import io.outboxcdc.devcli.demo.DemoSchema;
+import io.outboxcdc.devcli.demo.OrderWriters;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -6,11 +6,11 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Failover;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.ServerFacts;
-import io.outboxcdc.cli.slot.Deed;
-import io.outboxcdc.cli.slot.Guards;
-import io.outboxcdc.cli.slot.Loss;
-import io.outboxcdc.cli.slot.Situation;
-import io.outboxcdc.cli.slot.SlotDatabase;
+import io.outboxcdc.operations.slot.Loss;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.operations.slot.SlotDatabase;
+import io.outboxcdc.operations.slot.SlotOperation;
+import io.outboxcdc.operations.slot.SlotPreconditions;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,9 +77,10 @@ class FailoverReadinessIT {
                     assertThat(problems(primary, url)).isEmpty();
                 });
                 // What would break: a failover that was ready is not any more, or the events are gone after it.
-                assertThat(refusal(standby, new Deed.Drop())).contains("the server is a standby");
+                assertThat(refusal(standby, new SlotOperation.Drop())).contains("the server is a standby");
                 assertThat(refusal(
-                                standby, new Deed.Advance(Lsn.parse(standby.one("SELECT pg_last_wal_replay_lsn()")))))
+                                standby,
+                                new SlotOperation.Advance(Lsn.parse(standby.one("SELECT pg_last_wal_replay_lsn()")))))
                         .contains("the server is a standby");
             }
             await().atMost(SOON)
@@ -127,10 +128,10 @@ class FailoverReadinessIT {
     }
 
     /** Why an operator may not do this to the copy of the slot. */
-    private static String refusal(TestServer standby, Deed deed) throws SQLException {
+    private static String refusal(TestServer standby, SlotOperation deed) throws SQLException {
         try (Connection connection = standby.connect()) {
-            Situation found = new SlotDatabase(connection, "outbox").read(Optional.empty());
-            return String.join(" ", Guards.problems("outbox", found, deed, Loss.NONE));
+            SlotContext found = new SlotDatabase(connection, "outbox").read(Optional.empty());
+            return String.join(" ", SlotPreconditions.problems("outbox", found, deed, Loss.NONE));
         }
     }
 

@@ -2,12 +2,12 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
-import io.outboxcdc.cli.slot.Deed;
-import io.outboxcdc.cli.slot.Guards;
-import io.outboxcdc.cli.slot.Loss;
-import io.outboxcdc.cli.slot.LossReading;
-import io.outboxcdc.cli.slot.Situation;
-import io.outboxcdc.cli.slot.SlotDatabase;
+import io.outboxcdc.operations.slot.Loss;
+import io.outboxcdc.operations.slot.LossEstimator;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.operations.slot.SlotDatabase;
+import io.outboxcdc.operations.slot.SlotOperation;
+import io.outboxcdc.operations.slot.SlotPreconditions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,8 +24,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class OperatorSlotIT extends EachPostgresVersion {
 
     private static final String OWES = "slot outbox has a replay pending";
-    private static final Deed DROP = new Deed.Drop();
-    private static final Deed RECREATE = new Deed.Recreate(Optional.empty());
+    private static final SlotOperation DROP = new SlotOperation.Drop();
+    private static final SlotOperation RECREATE = new SlotOperation.Recreate(Optional.empty());
 
     @BeforeEach
     void createOutbox() throws SQLException {
@@ -35,7 +35,7 @@ class OperatorSlotIT extends EachPostgresVersion {
     @Test
     void whatIsLostIsCountedAndTheSlotMoved() throws SQLException {
         database.run(Events.INSERT, Events.INSERT, "CREATE TABLE noise AS SELECT generate_series(1, 1000)");
-        Deed toTheEnd = new Deed.Advance(end());
+        SlotOperation toTheEnd = new SlotOperation.Advance(end());
         database.run(Events.INSERT);
 
         Loss loss = loss(toTheEnd, Optional.empty());
@@ -57,12 +57,13 @@ class OperatorSlotIT extends EachPostgresVersion {
         Lsn delivered = end();
         database.run(Events.INSERT);
 
-        assertThat(loss(new Deed.Advance(delivered), Optional.of(delivered)).isNone())
+        assertThat(loss(new SlotOperation.Advance(delivered), Optional.of(delivered))
+                        .isNone())
                 .isTrue();
         assertThat(loss(DROP, Optional.of(delivered)).count()).contains(new Loss.Count(1, false));
-        assertThat(problems(new Deed.Advance(delivered), Optional.of(delivered)))
+        assertThat(problems(new SlotOperation.Advance(delivered), Optional.of(delivered)))
                 .isEmpty();
-        perform("outbox_cdc", new Deed.Advance(delivered), Loss.NONE);
+        perform("outbox_cdc", new SlotOperation.Advance(delivered), Loss.NONE);
         assertThat(database.insertsInSlot()).isEqualTo(1);
     }
 
@@ -82,7 +83,7 @@ class OperatorSlotIT extends EachPostgresVersion {
         Lsn delivered = end();
         database.run(Events.INSERT);
 
-        assertThat(problems(new Deed.Advance(end()), Optional.of(delivered)))
+        assertThat(problems(new SlotOperation.Advance(end()), Optional.of(delivered)))
                 .contains("stores offset " + delivered)
                 .contains("DELETE /connectors/outbox/offsets");
         assertThat(problems(RECREATE, Optional.of(delivered))).contains("DELETE /connectors/outbox/offsets");
@@ -95,12 +96,13 @@ class OperatorSlotIT extends EachPostgresVersion {
     void positionsBehindTheSlotAndBeyondTheWalAreRefused() throws SQLException {
         Lsn old = end();
         database.run(Events.INSERT);
-        perform("outbox_cdc", new Deed.Advance(end()), Loss.NONE);
+        perform("outbox_cdc", new SlotOperation.Advance(end()), Loss.NONE);
         Lsn present = Lsn.parse(database.one("SELECT confirmed_flush_lsn FROM pg_replication_slots"));
 
-        assertThat(problems(new Deed.Advance(old), Optional.empty())).contains("cannot go back");
-        assertThat(problems(new Deed.Advance(present), Optional.empty())).contains("there is nothing to do");
-        assertThat(problems(new Deed.Advance(new Lsn(end().position() + 1_000_000)), Optional.empty()))
+        assertThat(problems(new SlotOperation.Advance(old), Optional.empty())).contains("cannot go back");
+        assertThat(problems(new SlotOperation.Advance(present), Optional.empty()))
+                .contains("there is nothing to do");
+        assertThat(problems(new SlotOperation.Advance(new Lsn(end().position() + 1_000_000)), Optional.empty()))
                 .contains("the WAL ends at");
     }
 
@@ -123,7 +125,8 @@ class OperatorSlotIT extends EachPostgresVersion {
     @Test
     void aLostSlotIsMadeAnewAndUpkeepKeepsAllUntilItIsRegisteredAnew() throws SQLException {
         database.loseSlot();
-        assertThat(problems(new Deed.Advance(end()), Optional.empty())).contains("is lost and cannot be moved");
+        assertThat(problems(new SlotOperation.Advance(end()), Optional.empty()))
+                .contains("is lost and cannot be moved");
         assertThat(loss(RECREATE, Optional.empty()).isNone()).isFalse();
 
         perform("postgres", RECREATE, loss(RECREATE, Optional.empty()));
@@ -151,7 +154,7 @@ class OperatorSlotIT extends EachPostgresVersion {
                 "SELECT pg_create_logical_replication_slot('second', 'pgoutput')",
                 "INSERT INTO outbox_slot VALUES ('second', 'outbox', '0/0')",
                 Events.INSERT);
-        Deed.Advance advance = new Deed.Advance(end());
+        SlotOperation.Advance advance = new SlotOperation.Advance(end());
 
         perform("postgres", advance, loss(advance, Optional.empty()));
 
@@ -177,7 +180,7 @@ class OperatorSlotIT extends EachPostgresVersion {
         Lsn end = end();
         Instant now = Instant.now();
 
-        for (Deed deed : List.of(DROP, new Deed.Advance(end))) {
+        for (SlotOperation deed : List.of(DROP, new SlotOperation.Advance(end))) {
             assertThat(lossOfStored(deed, end, now.minusSeconds(60)).count()).contains(new Loss.Count(1, false));
             assertThat(lossOfStored(deed, end, now).isNone()).isTrue();
         }
@@ -186,8 +189,8 @@ class OperatorSlotIT extends EachPostgresVersion {
     @Test
     void aSlotIsMadeAnewByThoseOnlyWhoMayRegisterIt() throws SQLException {
         try (Connection connection = database.connect("outbox_cdc")) {
-            Situation found = new SlotDatabase(connection, "outbox").read(Optional.empty());
-            assertThat(String.join(" ", Guards.problems("outbox", found, RECREATE, Loss.NONE)))
+            SlotContext found = new SlotDatabase(connection, "outbox").read(Optional.empty());
+            assertThat(String.join(" ", SlotPreconditions.problems("outbox", found, RECREATE, Loss.NONE)))
                     .contains("cannot update the slot registry");
         }
         assertThat(problems(RECREATE, Optional.empty())).isEmpty();
@@ -205,13 +208,13 @@ class OperatorSlotIT extends EachPostgresVersion {
         return Lsn.parse(database.one("SELECT pg_current_wal_flush_lsn()"));
     }
 
-    private static Optional<Situation.Reader> stopped(Optional<Lsn> delivered) {
+    private static Optional<SlotContext.Reader> stopped(Optional<Lsn> delivered) {
         return delivered.map(offset -> stoppedAt(Optional.of(new StoredOffset(delivered, delivered, delivered))
                 .filter(stored -> offset.position() > 0)));
     }
 
-    private static Situation.Reader stoppedAt(Optional<StoredOffset> stored) {
-        return new Situation.Reader(
+    private static SlotContext.Reader stoppedAt(Optional<StoredOffset> stored) {
+        return new SlotContext.Reader(
                 "outbox",
                 "STOPPED",
                 0,
@@ -222,39 +225,39 @@ class OperatorSlotIT extends EachPostgresVersion {
                 stored);
     }
 
-    private Loss loss(Deed deed, Optional<Lsn> delivered) throws SQLException {
+    private Loss loss(SlotOperation deed, Optional<Lsn> delivered) throws SQLException {
         return lossBy(stopped(delivered), deed);
     }
 
-    private Loss lossOfStored(Deed deed, Lsn offset, Instant time) throws SQLException {
+    private Loss lossOfStored(SlotOperation deed, Lsn offset, Instant time) throws SQLException {
         Optional<Lsn> position = Optional.of(offset);
         return lossBy(
                 Optional.of(stoppedAt(Optional.of(new StoredOffset(position, position, position, Optional.of(time))))),
                 deed);
     }
 
-    private Loss lossBy(Optional<Situation.Reader> reader, Deed deed) throws SQLException {
+    private Loss lossBy(Optional<SlotContext.Reader> reader, SlotOperation deed) throws SQLException {
         try (Connection connection = database.connect("outbox_cdc")) {
-            Situation found = new SlotDatabase(connection, "outbox").read(reader);
-            return new LossReading(connection, "outbox").of(found, deed);
+            SlotContext found = new SlotDatabase(connection, "outbox").read(reader);
+            return new LossEstimator(connection, "outbox").of(found, deed);
         }
     }
 
-    private String problems(Deed deed, Optional<Lsn> delivered) throws SQLException {
+    private String problems(SlotOperation deed, Optional<Lsn> delivered) throws SQLException {
         return problems("outbox", deed, delivered);
     }
 
-    private String problems(String slot, Deed deed, Optional<Lsn> delivered) throws SQLException {
+    private String problems(String slot, SlotOperation deed, Optional<Lsn> delivered) throws SQLException {
         try (Connection connection = database.connect()) {
-            Situation found = new SlotDatabase(connection, slot).read(stopped(delivered));
-            return String.join(" ", Guards.problems(slot, found, deed, Loss.NONE));
+            SlotContext found = new SlotDatabase(connection, slot).read(stopped(delivered));
+            return String.join(" ", SlotPreconditions.problems(slot, found, deed, Loss.NONE));
         }
     }
 
-    private void perform(String user, Deed deed, Loss loss) throws SQLException {
+    private void perform(String user, SlotOperation deed, Loss loss) throws SQLException {
         try (Connection connection = database.connect(user)) {
             SlotDatabase slot = new SlotDatabase(connection, "outbox");
-            Situation found = slot.read(Optional.empty());
+            SlotContext found = slot.read(Optional.empty());
             slot.log(deed, found, loss);
             slot.perform(deed, found, loss);
         }

@@ -2,11 +2,11 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
-import io.outboxcdc.cli.slot.Deed;
-import io.outboxcdc.cli.slot.Loss;
-import io.outboxcdc.cli.slot.LossReading;
-import io.outboxcdc.cli.slot.Situation;
-import io.outboxcdc.cli.slot.SlotDatabase;
+import io.outboxcdc.operations.slot.Loss;
+import io.outboxcdc.operations.slot.LossEstimator;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.operations.slot.SlotDatabase;
+import io.outboxcdc.operations.slot.SlotOperation;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -92,7 +92,7 @@ class PgoutputFuzzIT extends EachPostgresVersion {
 
     private long count(String prefix, Lsn offset, Instant storedAt, Lsn end) throws SQLException {
         Optional<Lsn> position = Optional.of(offset);
-        Situation.Reader reader = new Situation.Reader(
+        SlotContext.Reader reader = new SlotContext.Reader(
                 "outbox",
                 "STOPPED",
                 0,
@@ -102,8 +102,8 @@ class PgoutputFuzzIT extends EachPostgresVersion {
                 Optional.of(prefix),
                 Optional.of(new StoredOffset(position, position, position, Optional.of(storedAt))));
         try (Connection connection = database.connect()) {
-            Situation found = new SlotDatabase(connection, "outbox").read(Optional.of(reader));
-            Loss loss = new LossReading(connection, "outbox").of(found, new Deed.Advance(end));
+            SlotContext found = new SlotDatabase(connection, "outbox").read(Optional.of(reader));
+            Loss loss = new LossEstimator(connection, "outbox").of(found, new SlotOperation.Advance(end));
             return loss.count()
                     .orElseThrow(() -> new AssertionError(loss.uncounted()))
                     .events();

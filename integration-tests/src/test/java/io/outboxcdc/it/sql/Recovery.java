@@ -1,13 +1,14 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.cli.slot.Deed;
-import io.outboxcdc.cli.slot.Loss;
-import io.outboxcdc.cli.slot.Redelivery;
-import io.outboxcdc.cli.slot.Situation;
-import io.outboxcdc.cli.slot.SlotDatabase;
-import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.it.DocumentedSql;
-import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.operations.slot.Loss;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.operations.slot.SlotDatabase;
+import io.outboxcdc.operations.slot.SlotOperation;
+import io.outboxcdc.operations.slot.SlotReplay;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.service.PostgresUrl;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,13 +52,13 @@ final class Recovery {
         }
     }
 
-    static long recover(TestDatabase database, Situation found, Instant since) throws SQLException {
+    static long recover(TestDatabase database, SlotContext found, Instant since) throws SQLException {
         try (Connection connection = database.connect()) {
             SlotDatabase slot = new SlotDatabase(connection, "outbox");
-            Redelivery redelivery = new Redelivery(
+            SlotReplay redelivery = new SlotReplay(
                     connection, "outbox", found.server().oldestOpen(), OutboxTables.of(Optional.empty()), WRITE_PAUSE);
             long expected = redelivery.rehearse(since).events();
-            slot.perform(new Deed.Recreate(Optional.of(since)), found, Loss.NONE);
+            slot.perform(new SlotOperation.Recreate(Optional.of(since)), found, Loss.NONE);
             long sent = redelivery
                     .perform(since, "outbox", address(database), step -> {})
                     .events();
@@ -66,7 +68,7 @@ final class Recovery {
         }
     }
 
-    static PostgresAddress address(TestDatabase database) {
-        return PostgresAddress.parse(database.url("postgres"));
+    static DatabaseAddress address(TestDatabase database) {
+        return new DatabaseAddress(PostgresUrl.parse(database.url("postgres"), Map.of()));
     }
 }

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.cli.slot.Redelivery;
-import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.operations.slot.SlotReplay;
+import io.outboxcdc.operations.table.OutboxTables;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +55,7 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
         skipped(1);
         holdReplayOf(1);
 
-        CompletableFuture<Redelivery.Result> replay = replayUntilHeld(Recovery.WRITE_PAUSE);
+        CompletableFuture<SlotReplay.Result> replay = replayUntilHeld(Recovery.WRITE_PAUSE);
         database.run(
                 "SET lock_timeout = '1ms'",
                 event(2),
@@ -82,7 +82,7 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
         skipped(1);
         holdReplayOf(1);
 
-        CompletableFuture<Redelivery.Result> replay = replayUntilHeld(Recovery.WRITE_PAUSE);
+        CompletableFuture<SlotReplay.Result> replay = replayUntilHeld(Recovery.WRITE_PAUSE);
         database.run(event(2), "SELECT pg_advisory_unlock_all()");
 
         assertThat(replay.get().events()).isEqualTo(2);
@@ -126,7 +126,7 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
         database.run(event(2));
         holdReplayOf(2);
 
-        CompletableFuture<Redelivery.Result> replay = replayUntilHeld(Duration.ofSeconds(2));
+        CompletableFuture<SlotReplay.Result> replay = replayUntilHeld(Duration.ofSeconds(2));
         try (Connection writer = database.connect();
                 Statement retry = writer.createStatement()) {
             retry.execute("SET lock_timeout = '60s'; INSERT INTO outbox SELECT * FROM outbox ON CONFLICT DO NOTHING");
@@ -144,7 +144,7 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
         referenceOrders();
         database.run("BEGIN", "SELECT FROM orders FOR UPDATE");
 
-        CompletableFuture<Redelivery.Result> replay = replayUntilHeld(Recovery.WRITE_PAUSE);
+        CompletableFuture<SlotReplay.Result> replay = replayUntilHeld(Recovery.WRITE_PAUSE);
         database.run(event(2), "COMMIT");
 
         assertThat(replay.get().events()).isEqualTo(2);
@@ -168,7 +168,7 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
         }
         holdReplayOf(1);
 
-        CompletableFuture<Redelivery.Result> replay = replayUntilHeld(Recovery.WRITE_PAUSE);
+        CompletableFuture<SlotReplay.Result> replay = replayUntilHeld(Recovery.WRITE_PAUSE);
         if (duringReplay) {
             database.run(write);
         }
@@ -227,8 +227,8 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
                         + "%') EXECUTE FUNCTION hold()");
     }
 
-    private CompletableFuture<Redelivery.Result> replayUntilHeld(Duration maxWritePause) {
-        CompletableFuture<Redelivery.Result> result = new CompletableFuture<>();
+    private CompletableFuture<SlotReplay.Result> replayUntilHeld(Duration maxWritePause) {
+        CompletableFuture<SlotReplay.Result> result = new CompletableFuture<>();
         new Thread(() -> {
                     try {
                         result.complete(replay(maxWritePause));
@@ -244,9 +244,9 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
         return result;
     }
 
-    private Redelivery.Result replay(Duration maxWritePause) throws SQLException {
+    private SlotReplay.Result replay(Duration maxWritePause) throws SQLException {
         try (Connection connection = database.connect()) {
-            return new Redelivery(connection, "outbox", Long.MAX_VALUE, TABLES, maxWritePause)
+            return new SlotReplay(connection, "outbox", Long.MAX_VALUE, TABLES, maxWritePause)
                     .perform(Instant.EPOCH, "outbox", Recovery.address(database), step -> {});
         }
     }

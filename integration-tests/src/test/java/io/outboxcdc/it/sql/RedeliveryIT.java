@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.cli.slot.Situation;
-import io.outboxcdc.cli.slot.SlotDatabase;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.operations.slot.SlotDatabase;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,7 +186,7 @@ class RedeliveryIT extends EachPostgresVersion {
                 Connection connection = database.connect()) {
             writer.setAutoCommit(false);
             insert.execute(event("2"));
-            Situation found = new SlotDatabase(connection, "outbox").read(Optional.empty());
+            SlotContext found = new SlotDatabase(connection, "outbox").read(Optional.empty());
             writer.commit();
 
             assertThat(recover(database, found, Instant.now().plusSeconds(60))).isEqualTo(1);

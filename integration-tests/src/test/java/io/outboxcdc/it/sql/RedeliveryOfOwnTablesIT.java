@@ -1,12 +1,12 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.cli.slot.Deed;
-import io.outboxcdc.cli.slot.Loss;
-import io.outboxcdc.cli.slot.Redelivery;
-import io.outboxcdc.cli.slot.Situation;
-import io.outboxcdc.cli.slot.SlotDatabase;
-import io.outboxcdc.cli.tables.OutboxTables;
+import io.outboxcdc.operations.slot.Loss;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.operations.slot.SlotDatabase;
+import io.outboxcdc.operations.slot.SlotOperation;
+import io.outboxcdc.operations.slot.SlotReplay;
+import io.outboxcdc.operations.table.OutboxTables;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -144,11 +144,11 @@ class RedeliveryOfOwnTablesIT extends EachPostgresVersion {
         Instant since = Instant.now().minusSeconds(3600);
         try (Connection connection = database.connect()) {
             SlotDatabase slot = new SlotDatabase(connection, "outbox", tables.routed(connection));
-            Situation found = slot.read(Optional.empty());
-            Redelivery redelivery =
-                    new Redelivery(connection, "outbox", found.server().oldestOpen(), tables, Recovery.WRITE_PAUSE);
+            SlotContext found = slot.read(Optional.empty());
+            SlotReplay redelivery =
+                    new SlotReplay(connection, "outbox", found.server().oldestOpen(), tables, Recovery.WRITE_PAUSE);
             redelivery.rehearse(since);
-            slot.perform(new Deed.Recreate(Optional.of(since)), found, Loss.NONE);
+            slot.perform(new SlotOperation.Recreate(Optional.of(since)), found, Loss.NONE);
             redelivery.perform(since, "outbox", Recovery.address(database), step -> {});
         }
     }

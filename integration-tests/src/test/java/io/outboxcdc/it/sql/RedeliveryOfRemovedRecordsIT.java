@@ -1,10 +1,10 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.cli.slot.Redelivery;
-import io.outboxcdc.cli.slot.RemovedRecords;
-import io.outboxcdc.cli.tables.OutboxTables;
-import io.outboxcdc.cli.verify.TopicCleanup;
-import io.outboxcdc.cli.verify.TopicCleanup.Compaction;
+import io.outboxcdc.operations.slot.SlotReplay;
+import io.outboxcdc.operations.slot.RemovedRecords;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.TopicCleanup;
+import io.outboxcdc.operations.verify.TopicCleanup.Compaction;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,15 +54,15 @@ class RedeliveryOfRemovedRecordsIT extends EachPostgresVersion {
                 Statement statement = connection.createStatement()) {
             statement.execute(
                     "CREATE TEMPORARY TABLE arrived AS SELECT id::text, true AS delivered, true AS in_kafka FROM outbox WHERE payload::text = '2'");
-            Redelivery redelivery =
-                    new Redelivery(connection, "outbox", 0, OutboxTables.of(Optional.empty()), Recovery.WRITE_PAUSE);
+            SlotReplay redelivery =
+                    new SlotReplay(connection, "outbox", 0, OutboxTables.of(Optional.empty()), Recovery.WRITE_PAUSE);
             redelivery.leaveOut(new RemovedRecords(
                     Map.of("order", new TopicCleanup(compaction, later.filter(time -> expired))),
                     later,
                     contiguous,
                     false));
 
-            Redelivery.Rehearsal plan = redelivery.rehearse(Instant.EPOCH);
+            SlotReplay.Rehearsal plan = redelivery.rehearse(Instant.EPOCH);
 
             assertThat(plan.removed()).isEqualTo(new RemovedRecords.Counts(delivered, uncertain));
             assertThat(plan.events()).isEqualTo(replayed);

@@ -1,8 +1,7 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.admin.internal.state.SlotRegistration;
-
 import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.read.PostgresReader;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
@@ -15,12 +14,12 @@ import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.SlotFacts;
 import io.outboxcdc.admin.internal.state.SlotFacts.Decoding;
 import io.outboxcdc.admin.internal.state.SlotMemory;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.admin.internal.state.StateDecision;
 import io.outboxcdc.admin.internal.state.StateFinding;
 import io.outboxcdc.admin.internal.state.Thresholds;
 import io.outboxcdc.admin.internal.state.TimeLag;
-import io.outboxcdc.cli.tables.Sql;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -417,10 +416,10 @@ class SlotReadingIT extends EachPostgresVersion {
     @Test
     void aRunningRecoveryIsSeenByItsLock() throws Exception {
         try (Connection recovery = database.connect()) {
-            Sql.lockSession(recovery, "slot recover other");
+            AdvisoryLock.slotRecovery("other").acquire(recovery);
             assertThat(read().registered().values()).singleElement().matches(slot -> !slot.recovering());
 
-            Sql.lockSession(recovery, "slot recover outbox");
+            AdvisoryLock.slotRecovery("outbox").acquire(recovery);
             assertThat(read().registered().values()).singleElement().matches(SlotRegistration::recovering);
         }
     }

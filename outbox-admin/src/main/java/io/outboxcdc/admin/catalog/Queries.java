@@ -1,10 +1,10 @@
 package io.outboxcdc.admin.catalog;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
+
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,18 +18,7 @@ public record Queries(Connection connection) {
     }
 
     public <T> List<T> list(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(sql)) {
-            for (int i = 0; i < parameters.length; i++) {
-                query.setObject(i + 1, parameters[i]);
-            }
-            try (ResultSet row = query.executeQuery()) {
-                List<T> rows = new ArrayList<>();
-                while (row.next()) {
-                    rows.add(mapper.map(row));
-                }
-                return rows;
-            }
-        }
+        return Sql.list(connection, sql, mapper::map, parameters);
     }
 
     public <T> Optional<T> first(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {

@@ -1,6 +1,6 @@
 package io.outboxcdc.admin.deadletter;
 
-import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.TableId;
 
@@ -24,9 +24,6 @@ public record DeadLetterJournal(Connection connection, TableId table, boolean ex
 
     private static final String SUFFIX = "_dead_letter";
     private static final int MAX_NAME_BYTES = 63;
-    private static final String EXISTS = """
-            SELECT FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
-            WHERE nspname = ? AND relname = ? AND attname = 'letter_fingerprint'""";
     private static final String IN_RANGE =
             " FROM %s WHERE topic_id = ? AND record_partition = ? AND record_offset >= ?";
 
@@ -35,12 +32,8 @@ public record DeadLetterJournal(Connection connection, TableId table, boolean ex
         if (name.getBytes(UTF_8).length > MAX_NAME_BYTES) {
             name = "outbox_" + Integer.toHexString(name.hashCode()) + SUFFIX;
         }
-        return new DeadLetterJournal(
-                connection,
-                new TableId(outbox.schema(), name),
-                new Queries(connection)
-                        .first(EXISTS, row -> true, outbox.schema(), name)
-                        .isPresent());
+        TableId table = new TableId(outbox.schema(), name);
+        return new DeadLetterJournal(connection, table, Sql.exists(connection, table, "letter_fingerprint"));
     }
 
     /** The {@linkplain DeadLetter#fingerprint fingerprints} of all letters of discarded events, including those of earlier redrives. */
@@ -94,11 +87,11 @@ public record DeadLetterJournal(Connection connection, TableId table, boolean ex
                 row -> Map.entry(row.getString(1), row.getLong(2)));
     }
 
-    private <T> List<T> inRange(String sql, Range range, Queries.RowMapper<T> mapper) throws SQLException {
+    private <T> List<T> inRange(String sql, Range range, Sql.RowMapper<T> mapper) throws SQLException {
         return query(sql, mapper, range.topicId(), range.partition().partition(), range.start());
     }
 
-    private <T> List<T> query(String sql, Queries.RowMapper<T> mapper, Object... values) throws SQLException {
-        return exists ? new Queries(connection).list(sql.formatted(table.sql()), mapper, values) : List.of();
+    private <T> List<T> query(String sql, Sql.RowMapper<T> mapper, Object... values) throws SQLException {
+        return exists ? Sql.list(connection, sql.formatted(table.sql()), mapper, values) : List.of();
     }
 }

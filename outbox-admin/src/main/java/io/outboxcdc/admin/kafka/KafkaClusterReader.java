@@ -1,11 +1,12 @@
 package io.outboxcdc.admin.kafka;
 
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.kafka.KafkaCluster.Topic;
 import io.outboxcdc.admin.model.ConnectorSettings;
 import io.outboxcdc.admin.model.Pipeline;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
@@ -23,6 +24,9 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+
+import static io.outboxcdc.admin.internal.kafka.KafkaClients.answer;
 
 /** Reads a {@link KafkaCluster}. Only listing topics is required: whatever else is refused is left out. */
 public final class KafkaClusterReader {
@@ -89,26 +93,13 @@ public final class KafkaClusterReader {
 
     private static Map<String, Map<String, String>> settings(Admin admin, ConfigResource.Type type, List<String> names)
             throws InterruptedException {
-        List<ConfigResource> resources =
-                names.stream().map(name -> new ConfigResource(type, name)).toList();
         Map<String, Map<String, String>> all = new HashMap<>();
-        for (Map.Entry<ConfigResource, KafkaFuture<Config>> resource :
-                admin.describeConfigs(resources).values().entrySet()) {
-            Map<String, String> values = new HashMap<>();
-            answer(resource.getValue()).stream()
-                    .flatMap(config -> config.entries().stream())
-                    .filter(entry -> entry.value() != null)
-                    .forEach(entry -> values.put(entry.name(), entry.value()));
-            all.put(resource.getKey().name(), values);
-        }
+        KafkaClients.configs(admin, type, names)
+                .forEach((name, config) -> all.put(
+                        name,
+                        config.entries().stream()
+                                .filter(entry -> entry.value() != null)
+                                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value))));
         return all;
-    }
-
-    private static <T> Optional<T> answer(KafkaFuture<T> request) throws InterruptedException {
-        try {
-            return Optional.of(request.get());
-        } catch (ExecutionException refused) {
-            return Optional.empty();
-        }
     }
 }

@@ -1,10 +1,12 @@
 package io.outboxcdc.admin.kafka;
 
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
@@ -12,6 +14,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.jspecify.annotations.Nullable;
 
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,11 +26,13 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** Reads ranges of committed records, without a consumer group. Failures are {@link KafkaException}s. Not thread-safe. */
 public final class TopicScanner implements AutoCloseable {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = KafkaClients.TIMEOUT;
 
     /**
      * The offsets of a partition from {@code start} up to, but excluding, {@code end}.
@@ -46,36 +52,61 @@ public final class TopicScanner implements AutoCloseable {
     }
 
     private final KafkaConsumer<byte[], byte[]> consumer;
-    private final Admin admin;
+    private final Properties settings;
+    private final Duration stall;
+    private @Nullable Admin admin;
 
     public TopicScanner(Map<?, ?> client) {
-        Properties settings = new Properties();
-        settings.put("default.api.timeout.ms", Long.toString(TIMEOUT.toMillis()));
-        settings.put("request.timeout.ms", Long.toString(TIMEOUT.toMillis()));
-        settings.putAll(client);
-        settings.keySet().removeAll(Set.of("group.id", "interceptor.classes", "client.id"));
-        settings.putAll(Map.of(
-                "isolation.level",
-                "read_committed",
-                "enable.auto.commit",
-                "false",
-                "allow.auto.create.topics",
-                "false",
-                "auto.offset.reset",
-                "earliest",
-                "fetch.max.wait.ms",
-                "50",
-                // Bounds memory: a small compressed fetch can hold many records of a megabyte each.
+        // Bounds memory: a small compressed fetch can hold many records of a megabyte each.
+        this(client, Map.of("max.poll.records", "32", "client.id", ""), new ByteArrayDeserializer(), TIMEOUT);
+    }
+
+    private TopicScanner(
+            Map<?, ?> client, Map<String, String> overrides, Deserializer<byte[]> deserializer, Duration stall) {
+        this.stall = stall;
+        settings = KafkaClients.settings(client);
+        settings.putAll(overrides);
+        consumer = new KafkaConsumer<>(settings, deserializer, deserializer);
+    }
+
+    /** For whole topics: discards keys and values, and optionally includes aborted and open transactions. */
+    public static TopicScanner headersOnly(Map<?, ?> client, boolean readUncommitted) {
+        // The default fetch of 50 MiB per broker would take most of the heap.
+        Map<String, String> overrides = Map.of(
+                "fetch.max.bytes",
+                Integer.toString(8 << 20),
                 "max.poll.records",
-                "32"));
-        consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        try {
-            settings.remove("default.api.timeout.ms");
-            admin = Admin.create(settings);
-        } catch (KafkaException e) {
-            consumer.close();
-            throw e;
+                "5000",
+                "isolation.level",
+                readUncommitted ? "read_uncommitted" : "read_committed");
+        return new TopicScanner(client, overrides, (topic, data) -> new byte[0], Duration.ofMinutes(1));
+    }
+
+    /** An admin client of the same cluster. It is closed with the scanner. */
+    public Admin admin() {
+        if (admin == null) {
+            Properties own = new Properties();
+            own.putAll(settings);
+            // Unlike a consumer, it refuses an API timeout below the request timeout.
+            own.remove("default.api.timeout.ms");
+            admin = Admin.create(own);
         }
+        return admin;
+    }
+
+    /** The partitions of the matching topics, except those that ACLs hide. */
+    public List<TopicPartition> partitions(Predicate<String> topics) {
+        return KafkaClients.partitions(consumer, topics);
+    }
+
+    /** All that the partitions hold now, with the topic's name in place of its id. */
+    public List<Range> partitionRanges(List<TopicPartition> partitions) {
+        return rangesOf(partitions, name -> name);
+    }
+
+    /** The first record at or after a time, for each partition that has one. */
+    public Map<TopicPartition, OffsetAndTimestamp> firstSince(Collection<TopicPartition> partitions, long millis) {
+        return KafkaClients.firstSince(consumer, partitions, millis);
     }
 
     public Set<String> topics() {
@@ -85,7 +116,7 @@ public final class TopicScanner implements AutoCloseable {
     /** All that the topics hold now. A topic that does not exist is empty; one that may not be described is an error. */
     public List<Range> ranges(Collection<String> topics) {
         List<Range> ranges = new ArrayList<>();
-        admin.describeTopics(topics, new DescribeTopicsOptions().timeoutMs((int) TIMEOUT.toMillis()))
+        admin().describeTopics(topics, new DescribeTopicsOptions().timeoutMs((int) TIMEOUT.toMillis()))
                 .topicNameValues()
                 .values()
                 .forEach(topic -> {
@@ -104,38 +135,66 @@ public final class TopicScanner implements AutoCloseable {
 
     /** Skips the records before the first one with this timestamp or a later one. */
     public Range since(Range range, long millis) {
-        OffsetAndTimestamp first = consumer.offsetsForTimes(Map.of(range.partition(), Math.max(0, millis)))
-                .get(range.partition());
+        OffsetAndTimestamp first =
+                firstSince(List.of(range.partition()), millis).get(range.partition());
         return range.from(first == null ? range.end() : first.offset());
     }
 
     public void read(Range range, Batches<ConsumerRecord<byte[], byte[]>> batches) throws SQLException {
-        if (range.start() >= range.end()) {
+        read(List.of(range), batches);
+    }
+
+    /** Reads ranges of different partitions concurrently. Each batch is from one partition. */
+    public void read(List<Range> ranges, Batches<ConsumerRecord<byte[], byte[]>> batches) throws SQLException {
+        List<Range> unread =
+                ranges.stream().filter(range -> range.start() < range.end()).toList();
+        if (unread.isEmpty()) {
             return;
         }
-        consumer.assign(List.of(range.partition()));
-        consumer.seek(range.partition(), range.start());
+        consumer.assign(unread.stream().map(Range::partition).toList());
+        consumer.resume(consumer.assignment());
+        unread.forEach(range -> consumer.seek(range.partition(), range.start()));
         long advancedAt = System.nanoTime();
-        for (long position = range.start(); position < range.end(); ) {
-            batches.accept(consumer.poll(Duration.ofMillis(100)).records(range.partition()).stream()
-                    .filter(record -> record.offset() < range.end())
-                    .toList());
+        while (!unread.isEmpty()) {
+            List<Range> rest = poll(unread, batches);
+            if (!rest.equals(unread)) {
+                advancedAt = System.nanoTime();
+            } else if (System.nanoTime() - advancedAt > stall.toNanos()) {
+                throw new KafkaException("Reading " + rest.get(0).partition() + " stalled at offset "
+                        + rest.get(0).start() + ".");
+            }
+            unread = rest;
+        }
+    }
+
+    /** Returns what is left of the ranges. */
+    private List<Range> poll(List<Range> ranges, Batches<ConsumerRecord<byte[], byte[]>> batches) throws SQLException {
+        ConsumerRecords<byte[], byte[]> polled = consumer.poll(Duration.ofMillis(100));
+        List<Range> rest = new ArrayList<>();
+        for (Range range : ranges) {
+            if (polled.partitions().contains(range.partition())) {
+                batches.accept(polled.records(range.partition()).stream()
+                        .filter(record -> record.offset() < range.end())
+                        .toList());
+            }
             long next = consumer.position(range.partition());
-            if (next < position) {
+            if (next < range.start()) {
                 throw new KafkaException(range.partition() + " was truncated or recreated while it was read.");
             }
-            if (next > position) {
-                position = next;
-                advancedAt = System.nanoTime();
-            } else if (System.nanoTime() - advancedAt > TIMEOUT.toNanos()) {
-                throw new KafkaException("Reading " + range.partition() + " stalled at offset " + position + ".");
+            if (next < range.end()) {
+                rest.add(range.from(next));
+            } else {
+                consumer.pause(List.of(range.partition()));
             }
         }
+        return rest;
     }
 
     @Override
     public void close() {
-        admin.close(Duration.ZERO);
+        if (admin != null) {
+            admin.close(Duration.ZERO);
+        }
         consumer.close(CloseOptions.timeout(Duration.ZERO));
     }
 
@@ -143,14 +202,15 @@ public final class TopicScanner implements AutoCloseable {
         List<TopicPartition> partitions = topic.partitions().stream()
                 .map(each -> new TopicPartition(topic.name(), each.partition()))
                 .toList();
+        return rangesOf(partitions, name -> name + "/" + topic.topicId());
+    }
+
+    private List<Range> rangesOf(List<TopicPartition> partitions, UnaryOperator<String> topicId) {
         Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
         Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
         return partitions.stream()
                 .map(each -> new Range(
-                        topic.name() + "/" + topic.topicId(),
-                        each,
-                        starts.getOrDefault(each, 0L),
-                        ends.getOrDefault(each, 0L)))
+                        topicId.apply(each.topic()), each, starts.getOrDefault(each, 0L), ends.getOrDefault(each, 0L)))
                 .toList();
     }
 }

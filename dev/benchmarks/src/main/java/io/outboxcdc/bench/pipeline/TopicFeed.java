@@ -1,43 +1,27 @@
 package io.outboxcdc.bench.pipeline;
 
+import io.outboxcdc.admin.internal.kafka.TopicFollower;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
 
 /** A {@code read_committed} consumer of the event topic, from its current end. */
 final class TopicFeed implements Feed {
 
-    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final TopicFollower follower;
     private long firstReadMillis = Long.MAX_VALUE;
 
     TopicFeed(String bootstrapServers) {
-        consumer = new KafkaConsumer<>(
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrapServers,
-                        "isolation.level",
-                        "read_committed",
-                        "fetch.max.wait.ms",
-                        "100"),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer());
-        List<TopicPartition> partitions = consumer.partitionsFor(BenchDatabase.TOPIC).stream()
-                .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
-                .toList();
-        consumer.assign(partitions);
-        consumer.endOffsets(partitions).forEach(consumer::seek);
+        follower = TopicFollower.of(
+                Map.of("bootstrap.servers", bootstrapServers, "fetch.max.wait.ms", "100"), BenchDatabase.TOPIC);
     }
 
     @Override
     public int poll(IntConsumer aggregateIds) {
-        ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(20));
+        ConsumerRecords<byte[], byte[]> records = follower.poll(Duration.ofMillis(20));
         for (ConsumerRecord<byte[], byte[]> record : records) {
             // Both routers stamp a record with the time at which its row was read.
             firstReadMillis = Math.min(firstReadMillis, record.timestamp());
@@ -64,6 +48,6 @@ final class TopicFeed implements Feed {
 
     @Override
     public void close() {
-        consumer.close();
+        follower.close();
     }
 }

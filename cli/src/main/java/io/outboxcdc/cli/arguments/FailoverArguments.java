@@ -1,0 +1,79 @@
+package io.outboxcdc.cli.arguments;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.operations.deploy.FailoverReview;
+import io.outboxcdc.service.HttpUrl;
+import io.outboxcdc.service.PostgresUrl;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The standbys and the Patroni API for the failover checks. */
+public final class FailoverArguments {
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
+
+    @Option(
+            names = "--standby",
+            paramLabel = "HOST:PORT",
+            description = "Check the slot on this standby, with the login of --jdbc-url. Repeatable.")
+    private List<String> standbys = new ArrayList<>();
+
+    @Option(
+            names = "--patroni-url",
+            paramLabel = "URL",
+            description = "Patroni REST API, to check that Patroni keeps the slot.")
+    private @Nullable String patroniUrl;
+
+    /** Rejects invalid options before anything is contacted. */
+    public void validate(Optional<DatabaseAddress> database) {
+        if ((patroniUrl().isPresent() || !standbys.isEmpty()) && database.isEmpty()) {
+            throw UsageError.of(command, "--standby and --patroni-url require --jdbc-url.");
+        }
+        database.ifPresent(this::addresses);
+    }
+
+    public List<Finding> findings(Optional<DatabaseAddress> database, Pipeline pipeline, List<Finding> known) {
+        return database.map(primary ->
+                        new FailoverReview(primary, addresses(primary), patroniUrl()).findings(pipeline, known))
+                .orElse(List.of());
+    }
+
+    private Optional<URI> patroniUrl() {
+        try {
+            return Optional.ofNullable(patroniUrl).map(url -> HttpUrl.parse(url, "Patroni needs none for reading"));
+        } catch (IllegalArgumentException e) {
+            throw UsageError.of(command, "--patroni-url " + e.getMessage());
+        }
+    }
+
+    private List<DatabaseAddress> addresses(DatabaseAddress primary) {
+        Map<String, String> parameters = new HashMap<>(primary.url().parameters());
+        parameters.remove("targetServerType");
+
+        try {
+            return standbys.stream()
+                    .flatMap(text ->
+                            PostgresUrl.parse(text.contains("://") ? text : "postgresql://" + text, Map.of())
+                                    .servers()
+                                    .stream())
+                    .map(server ->
+                            new DatabaseAddress(new PostgresUrl(List.of(server), primary.database(), parameters)))
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw UsageError.of(command, "--standby: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.outboxcdc.cli.report;
+
+import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.client.ledger.Tally;
+import io.outboxcdc.operations.verify.DeliveryState;
+import io.outboxcdc.operations.verify.OrderSource;
+import io.outboxcdc.operations.verify.VerifyResult;
+import io.outboxcdc.operations.verify.VerifyResult.Verdict;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: a script that takes a faulty or an unfinished pipeline for a sound one. */
+class VerifyResultTest {
+
+    @ParameterizedTest
+    @EnumSource
+    void eachKindOfFindingHasItsVerdict(Kind kind) {
+        Verdict expected = switch (kind) {
+            case LOST, DUPLICATED, OUT_OF_ORDER, DEAD_LETTERED -> Verdict.NOT_CLEAN;
+            case ON_THE_WAY, NOT_RETAINED -> Verdict.UNDECIDED;
+            case UNKNOWN -> Verdict.CLEAN;
+        };
+
+        assertThat(result(Map.of(kind, 1L)).verdict(false)).isEqualTo(expected);
+    }
+
+    @Test
+    void aFaultOutweighsWhatIsUndecidedAndExpectedRepeatsAreNone() {
+        assertThat(result(Map.of(Kind.LOST, 1L, Kind.ON_THE_WAY, 1L)).verdict(true))
+                .isEqualTo(Verdict.NOT_CLEAN);
+        assertThat(result(Map.of(Kind.DUPLICATED, 1L)).verdict(true)).isEqualTo(Verdict.CLEAN);
+    }
+
+    /** What would break: a table that was emptied, or another database, passes for a sound pipeline. */
+    @Test
+    void nothingCanBeSaidOfNoRowsNorOfThoseThatWereNotCompared() {
+        assertThat(result(0, true, Map.of()).verdict(false)).isEqualTo(Verdict.UNDECIDED);
+        assertThat(result(1, false, Map.of()).verdict(false)).isEqualTo(Verdict.UNDECIDED);
+    }
+
+    @Test
+    void anUndecidedReportSaysWhy() {
+        assertThat(report(result(0, true, Map.of()))).contains("but there is no row to compare.");
+        assertThat(report(result(Map.of(Kind.NOT_RETAINED, 1L))))
+                .contains("but rows are older than what the topics hold.");
+        assertThat(report(result(1, false, Map.of(Kind.ON_THE_WAY, 1L))))
+                .contains("but rows may still be on the way, and the check is incomplete");
+    }
+
+    @Test
+    void nobodyIsToldToWaitForASlotThatIsGone() {
+        Tally waiting = new Tally(1, Map.of(Kind.ON_THE_WAY, 1L), 0, 0, 0, 0, 0);
+
+        assertThat(report(new VerifyResult(
+                        List.of("public.outbox"),
+                        waiting,
+                        0,
+                        0,
+                        Set.of(),
+                        DeliveryState.MISSING,
+                        new OrderSource.None(),
+                        true,
+                        List.of())))
+                .contains("need a replay")
+                .doesNotContain("may still be on the way");
+    }
+
+    private static String report(VerifyResult result) {
+        StringWriter text = new StringWriter();
+        new VerifyReport().print(new PrintWriter(text), result, false);
+        return text.toString();
+    }
+
+    private static VerifyResult result(Map<Kind, Long> found) {
+        return result(1, true, found);
+    }
+
+    private static VerifyResult result(long rows, boolean complete, Map<Kind, Long> found) {
+        return new VerifyResult(
+                List.of("public.outbox"),
+                new Tally(rows, found, 0, 0, 0, 0, 0),
+                1,
+                0,
+                Set.of(),
+                DeliveryState.CONFIRMED,
+                new OrderSource.None(),
+                complete,
+                List.of());
+    }
+}

@@ -1,0 +1,98 @@
+package io.outboxcdc.devcli.bench;
+
+import io.outboxcdc.bench.pipeline.PipelineBenchmark;
+import io.outboxcdc.bench.pipeline.PipelineReport;
+import io.outboxcdc.bench.pipeline.Plan;
+import io.outboxcdc.bench.pipeline.Publisher;
+import io.outboxcdc.bench.pipeline.Scenario;
+import io.outboxcdc.cli.console.Invocation;
+import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.stack.StackOptions;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/** Compares whole pipelines on a local stack. */
+@Command(
+        name = "pipeline",
+        description = {
+            "Benchmarks this pipeline against stock Debezium on a temporary local stack: throughput, latency, CPU, memory and insert cost.",
+            "Takes about 25 minutes on two cores, 4 GB of memory and 5 GB of disk. Run it on an idle machine."
+        })
+final class BenchPipelineCommand implements Callable<Integer> {
+
+    private static final int MAX_ROUNDS = 25;
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    @Mixin
+    private JsonFile json = new JsonFile();
+
+    @Option(
+            names = "--quick",
+            description = "Finish within five minutes. The JVMs are not fully warm, so the results are rough.")
+    private boolean quick;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "Trials per contender and scenario (default: 5, or 2 with --quick).")
+    private @Nullable Integer rounds;
+
+    @Option(
+            names = "--scenario",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Run only these: ${COMPLETION-CANDIDATES}.")
+    private @Nullable Set<Scenario> scenarios;
+
+    @Option(
+            names = "--contender",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Run only these: ${COMPLETION-CANDIDATES}.")
+    private @Nullable Set<Publisher> contenders;
+
+    @Option(names = "--work-folder", paramLabel = "DIR", description = "Keep data and logs here.")
+    private @Nullable Path workFolder;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        json.check(command);
+        if (workFolder != null && workFolder.toString().isEmpty()) {
+            throw UsageError.of(command, "--work-folder is empty; specify a new or empty directory.");
+        }
+        Plan plan = plan();
+        StackOptions stack = StackOptions.of(Invocation.home());
+        PrintWriter err = command.commandLine().getErr();
+        PipelineReport report =
+                PipelineBenchmark.run(plan, workFolder == null ? stack : stack.withWorkFolder(workFolder), step -> {
+                    err.println("  " + step);
+                    err.flush();
+                });
+        command.commandLine().getOut().append(report.text()).flush();
+        json.write(report::writeJson);
+        return 0;
+    }
+
+    private Plan plan() {
+        int count = Objects.requireNonNullElse(rounds, quick ? 2 : 5);
+        if (count < 1 || count > MAX_ROUNDS) {
+            throw UsageError.of(command, "--rounds is " + count + "; use 1 to " + MAX_ROUNDS + ".");
+        }
+        Set<Scenario> selected = Objects.requireNonNullElse(scenarios, EnumSet.allOf(Scenario.class));
+        Set<Publisher> publishers = Objects.requireNonNullElse(contenders, EnumSet.allOf(Publisher.class));
+        return quick ? Plan.quick(selected, publishers, count) : Plan.full(selected, publishers, count);
+    }
+}

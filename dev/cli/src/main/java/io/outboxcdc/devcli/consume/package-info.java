@@ -1,0 +1,5 @@
+/** The {@code consume} command. */
+@NullMarked
+package io.outboxcdc.devcli.consume;
+
+import org.jspecify.annotations.NullMarked;

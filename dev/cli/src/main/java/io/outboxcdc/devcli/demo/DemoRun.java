@@ -1,0 +1,186 @@
+package io.outboxcdc.devcli.demo;
+
+import io.outboxcdc.cli.report.LiveTable;
+import io.outboxcdc.client.ledger.Ledger;
+import io.outboxcdc.client.ledger.Verdict;
+import io.outboxcdc.operations.topic.ArrivedEvent;
+import io.outboxcdc.operations.topic.EventTopics;
+import org.jspecify.annotations.Nullable;
+
+import java.io.PrintWriter;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** One run of the demo on a pipeline that is up: write, read, show, judge. */
+public final class DemoRun {
+
+    /** Waits for a person who wants to end the demo. */
+    @FunctionalInterface
+    public interface EndRequest {
+        /** Waits until asked to end, or the time is over; true when asked. */
+        boolean await(Duration atMost) throws InterruptedException;
+    }
+
+    /** Nothing of what was written has arrived. The message says where to look. */
+    public static final class NothingArrives extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        NothingArrives(String message) {
+            super(message);
+        }
+    }
+
+    /** How long it may take to read what is there. */
+    private static final Duration READING = Duration.ofSeconds(30);
+
+    /** Some 50 MB; hours at the rate that people watch. */
+    private static final int SIGHTINGS_KEPT = 50_000;
+
+    private static final Duration TICK = Duration.ofMillis(50);
+
+    private final Instant commandStart;
+    private final long events;
+    private final double rate;
+    private final PrintWriter out;
+    private final LiveTable table;
+    private final Ledger ledger;
+    private final CommitClock clock = new CommitClock();
+    private final AtomicReference<@Nullable Instant> firstEvent = new AtomicReference<>();
+    private final AtomicLong lastArrivalNanos = new AtomicLong();
+
+    private boolean interrupted;
+    private boolean readToTheEnd;
+
+    /**
+     * Prepares a run.
+     *
+     * @param commandStart when the person started the command; the first event's time counts from there
+     * @param events how many events to write; without it the run has no end of its own
+     * @param rate transactions per second
+     */
+    public DemoRun(Instant commandStart, OptionalLong events, double rate, PrintWriter out) {
+        this.commandStart = commandStart;
+        this.events = events.orElse(Long.MAX_VALUE);
+        this.ledger = events.isPresent() ? new Ledger() : Ledger.forgetting(SIGHTINGS_KEPT);
+        this.rate = rate;
+        this.out = out;
+        this.table = new LiveTable(out, LocalDate.now(ZoneId.systemDefault()));
+    }
+
+    /**
+     * Writes and reads until all has arrived, nothing arrives any more, or the end is asked for.
+     *
+     * @param exit end when all events have arrived; otherwise go on showing until the end is asked for
+     * @return whether the verdict is clean
+     * @throws NothingArrives when nothing does within a minute, on a pipeline that was said to run
+     */
+    public boolean on(DemoPipeline pipeline, boolean exit, EndRequest end) throws InterruptedException, SQLException {
+        lastArrivalNanos.set(System.nanoTime());
+        try (DemoSchema schema = DemoSchema.create(pipeline.database());
+                EventReader reader = EventReader.start(
+                        pipeline.kafka(),
+                        EventTopics.shipped(),
+                        !pipeline.shared(),
+                        event -> arrived(event, pipeline))) {
+            try (OrderWriters writers =
+                    OrderWriters.start(pipeline.database(), ledger, clock, events, rate, pipeline.outages(exit))) {
+                interrupted = !writeAndRead(pipeline, writers, reader, exit, end);
+            }
+            if (!interrupted) {
+                readToTheEnd = reader.awaitCaughtUp(READING);
+            }
+        }
+        tellWhatTheLineLeavesOut(ledger.verdict());
+        return verdictIsClean();
+    }
+
+    /** Whether an event has arrived by now; may be asked from any thread. */
+    public boolean hasSeenAnEvent() {
+        return firstEvent.get() != null;
+    }
+
+    /** The last line of the demo. */
+    public String verdictLine() {
+        Verdict verdict = ledger.verdict();
+        Instant first = firstEvent.get();
+        return String.format(
+                Locale.ROOT,
+                "%d events: %d lost, %d duplicated, %d out of order; %s",
+                verdict.committed(),
+                interrupted ? 0 : verdict.lost(),
+                verdict.duplicated(),
+                verdict.outOfOrder(),
+                first == null
+                        ? interrupted ? "no event had arrived yet" : "no event arrived"
+                        : String.format(
+                                Locale.ROOT,
+                                "first event after %.1f s",
+                                Duration.between(commandStart, first).toMillis() / 1000.0));
+    }
+
+    /** True when all arrived, false when interrupted; returns also when nothing has arrived for long. */
+    private boolean writeAndRead(
+            DemoPipeline pipeline, OrderWriters writers, EventReader reader, boolean exit, EndRequest end)
+            throws InterruptedException {
+        DeliveryWatch watch = new DeliveryWatch(() -> WhereToLook.on(pipeline), pipeline.told(), System.nanoTime());
+        while (!end.await(TICK)) {
+            reader.check();
+            boolean allWritten = writers.await(Duration.ofMillis(1));
+            long outstanding = ledger.outstanding();
+            boolean silent = watch.isSilent(outstanding, lastArrivalNanos.get(), System.nanoTime());
+            if (silent && pipeline.shared() && !hasSeenAnEvent()) {
+                throw new NothingArrives("%d events were written, and none has arrived within %d s. %s"
+                        .formatted(outstanding, DeliveryWatch.PATIENCE.toSeconds(), WhereToLook.on(pipeline)));
+            }
+            watch.tell(outstanding);
+            if (allWritten && exit && (outstanding == 0 || silent)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void arrived(ArrivedEvent event, DemoPipeline pipeline) {
+        OptionalLong latency = clock.latencyMillis(event);
+        if (latency.isPresent()) {
+            firstEvent.compareAndSet(null, Instant.now());
+        }
+        if (latency.isPresent() || !pipeline.shared()) {
+            lastArrivalNanos.set(event.receivedNanos());
+        }
+        event.id().ifPresent(event.deadLetterReason().isPresent() ? ledger::seenAsDeadLetter : ledger::seen);
+        table.print(LocalDateTime.now(ZoneId.systemDefault()), event, latency);
+    }
+
+    private boolean verdictIsClean() {
+        Verdict verdict = ledger.verdict();
+        boolean nothingWrong = verdict.duplicated() == 0
+                && verdict.outOfOrder() == 0
+                && verdict.deadLettered() == 0
+                && verdict.phantoms() == 0;
+        return interrupted ? nothingWrong : readToTheEnd && verdict.clean();
+    }
+
+    private void tellWhatTheLineLeavesOut(Verdict verdict) {
+        if (interrupted && verdict.lost() > 0) {
+            out.println(verdict.lost() + " events were still pending when the demo stopped.");
+        }
+        if (!interrupted && !readToTheEnd) {
+            out.println("The topics could not be read to their end, so a duplicate may have been missed.");
+        }
+        if (verdict.deadLettered() > 0) {
+            out.println(verdict.deadLettered() + " events went to the dead-letter topic.");
+        }
+        if (verdict.phantoms() > 0) {
+            out.println(verdict.phantoms() + " events of rolled-back transactions arrived.");
+        }
+    }
+}

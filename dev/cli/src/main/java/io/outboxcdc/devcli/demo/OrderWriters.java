@@ -1,0 +1,167 @@
+package io.outboxcdc.devcli.demo;
+
+import dev.failsafe.Failsafe;
+import dev.failsafe.FailsafeException;
+import dev.failsafe.RateLimiter;
+import dev.failsafe.RetryPolicy;
+import io.outboxcdc.client.ledger.Ledger;
+import io.outboxcdc.stack.PostgresAddress;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Several writers of orders at once, each with its own connection, which meet at the same customers and orders. About
+ * one transaction in twelve is rolled back. What committed goes into the ledger, what was rolled back too.
+ */
+public final class OrderWriters implements AutoCloseable {
+
+    /** A transaction failed for another reason than being rolled back on purpose. */
+    public static final class WriterFailure extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        WriterFailure(Throwable cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
+    private static final int WRITERS = 4;
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+
+    private final PostgresAddress database;
+    private final Ledger ledger;
+    private final CommitClock clock;
+    private final Outages outages;
+    private final AtomicBoolean failing = new AtomicBoolean();
+    private final AtomicLong budget;
+    private final RateLimiter<Object> rate;
+    private final ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
+    private final List<CompletableFuture<Void>> writers = new ArrayList<>();
+    private volatile boolean stopped;
+
+    private OrderWriters(
+            PostgresAddress database,
+            Ledger ledger,
+            CommitClock clock,
+            long events,
+            double transactionsPerSecond,
+            Outages outages) {
+        this.database = database;
+        this.ledger = ledger;
+        this.clock = clock;
+        this.outages = outages;
+        this.budget = new AtomicLong(events);
+        this.rate = RateLimiter.smoothBuilder(Duration.ofNanos((long) (1_000_000_000 / transactionsPerSecond)))
+                .build();
+    }
+
+    /** Starts to write; the first failure ends it. */
+    public static OrderWriters start(
+            PostgresAddress database, Ledger ledger, CommitClock clock, long events, double transactionsPerSecond) {
+        return start(database, ledger, clock, events, transactionsPerSecond, Outages.FATAL);
+    }
+
+    /**
+     * Starts to write.
+     *
+     * @param events how many events to commit, exactly
+     * @param transactionsPerSecond the rate of all writers together
+     */
+    public static OrderWriters start(
+            PostgresAddress database,
+            Ledger ledger,
+            CommitClock clock,
+            long events,
+            double transactionsPerSecond,
+            Outages outages) {
+        OrderWriters writers = new OrderWriters(database, ledger, clock, events, transactionsPerSecond, outages);
+        for (int i = 0; i < WRITERS; i++) {
+            writers.writers.add(CompletableFuture.runAsync(writers::write, writers.threads));
+        }
+        return writers;
+    }
+
+    /**
+     * Waits until all events are committed.
+     *
+     * @return false when that took longer than the given time
+     * @throws WriterFailure when a writer failed
+     */
+    public boolean await(Duration atMost) throws InterruptedException {
+        try {
+            CompletableFuture.allOf(writers.toArray(CompletableFuture[]::new))
+                    .get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new WriterFailure(Objects.requireNonNullElse(e.getCause(), e));
+        }
+    }
+
+    /** Ends the writers after their current transaction. */
+    @Override
+    public void close() {
+        stopped = true;
+        threads.shutdownNow();
+        CompletableFuture.allOf(writers.toArray(CompletableFuture[]::new))
+                .handle((done, failure) -> null)
+                .join();
+    }
+
+    private void write() {
+        RetryPolicy<Object> retry = retry();
+        try (OrderWriter writer = new OrderWriter(database, ledger, clock, budget)) {
+            while (!stopped && budget.get() > 0) {
+                rate.acquirePermit();
+                Failsafe.with(retry).run(writer::write);
+                if (failing.compareAndSet(true, false)) {
+                    outages.told().accept("The database accepts writes again.");
+                }
+            }
+        } catch (FailsafeException e) {
+            if (!stopped) {
+                throw new CompletionException(e.getCause());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private RetryPolicy<Object> retry() {
+        if (outages.patience().isZero()) {
+            return RetryPolicy.builder().withMaxRetries(0).build();
+        }
+        return RetryPolicy.builder()
+                .handle(SQLException.class)
+                .withBackoff(FIRST_PAUSE, LONGEST_PAUSE)
+                .withMaxRetries(-1)
+                .withMaxDuration(outages.patience())
+                .onFailedAttempt(attempt -> tell(attempt.getLastException()))
+                .build();
+    }
+
+    private void tell(Throwable failure) {
+        if (!stopped && failing.compareAndSet(false, true)) {
+            outages.told()
+                    .accept("Retrying an order that was not written: "
+                            + String.valueOf(failure.getMessage())
+                                    .lines()
+                                    .findFirst()
+                                    .orElse(""));
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.outboxcdc.devcli.demo;
+
+import io.outboxcdc.stack.PostgresAddress;
+import org.apache.kafka.clients.CommonClientConfigs;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What the database knows about a pipeline that does not deliver, and what a person should look at next. */
+final class WhereToLook {
+
+    /** A logical slot of the database; {@code behind} is the WAL that it has not confirmed, as a person reads it. */
+    record Slot(String name, boolean read, String behind) {}
+
+    private WhereToLook() {}
+
+    static String on(DemoPipeline pipeline) {
+        PostgresAddress database = pipeline.database();
+        List<Slot> slots = new ArrayList<>();
+        try (Connection connection = database.connect();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("""
+                        SELECT slot_name, active,
+                               pg_size_pretty(pg_wal_lsn_diff(pg_current_wal_lsn(), confirmed_flush_lsn))
+                        FROM pg_replication_slots
+                        WHERE slot_type = 'logical' AND database = current_database() ORDER BY slot_name""")) {
+            while (row.next()) {
+                slots.add(new Slot(row.getString(1), row.getBoolean(2), row.getString(3)));
+            }
+        } catch (SQLException e) {
+            return "The database " + database + " is unavailable too: "
+                    + String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+        }
+        return sentence(
+                database.toString(),
+                String.valueOf(pipeline.kafka().get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)),
+                slots);
+    }
+
+    static String sentence(String database, String kafka, List<Slot> slots) {
+        if (slots.isEmpty()) {
+            return "No replication slot exists in " + database
+                    + ". Check --jdbc-url, or apply sql/ and deploy the connector.";
+        }
+        List<Slot> read = slots.stream().filter(Slot::read).toList();
+        if (read.isEmpty()) {
+            return "No connector is reading slot %s of %s. Check GET /connectors/<name>/status and the worker's log."
+                    .formatted(names(slots), database);
+        }
+        return "The slot %s of %s is active, with a lag of %s. Check that its connector writes to Kafka at %s and to topics"
+                        .formatted(names(read), database, read.get(0).behind(), kafka)
+                + " named outbox.event.*, and that its publication includes public.outbox. Then see the worker's log.";
+    }
+
+    private static String names(List<Slot> slots) {
+        return String.join(", ", slots.stream().map(Slot::name).toList());
+    }
+}

@@ -1,0 +1,28 @@
+package io.outboxcdc.devcli.local;
+
+import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.Receiver;
+
+import java.io.PrintWriter;
+import java.util.List;
+
+/** Shows the alerts of a local pipeline where somebody watches it: whoever waits for an event is to see why none comes. */
+final class TerminalReceiver implements Receiver {
+
+    private final PrintWriter err;
+
+    TerminalReceiver(PrintWriter err) {
+        this.err = err;
+    }
+
+    @Override
+    public String name() {
+        return "terminal";
+    }
+
+    @Override
+    public void send(String group, List<Alert> alerts) {
+        Alert.withoutRepeats(alerts).forEach(alert -> err.println(alert.line()));
+        err.flush();
+    }
+}

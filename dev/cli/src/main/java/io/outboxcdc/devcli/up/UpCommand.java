@@ -1,0 +1,92 @@
+package io.outboxcdc.devcli.up;
+
+import io.outboxcdc.cli.console.Interruption;
+import io.outboxcdc.devcli.local.ConsoleProgress;
+import io.outboxcdc.devcli.local.LocalMonitor;
+import io.outboxcdc.devcli.local.PipelineStart;
+import io.outboxcdc.devcli.local.StackArguments;
+import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.OutboxPipeline;
+import io.outboxcdc.stack.StackProcess;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** Keeps a whole pipeline running and prints where its parts are. */
+@Command(
+        name = "up",
+        description = {
+            "Starts a local pipeline, prints its addresses as NAME=value lines, and runs until Ctrl-C.",
+            "Restarts any component that exits and prints its new process id."
+        })
+public final class UpCommand implements Callable<Integer> {
+
+    private static final Duration LOOK = Duration.ofSeconds(1);
+
+    private final Interruption interruption;
+
+    @Mixin
+    private StackArguments arguments = new StackArguments();
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    UpCommand(Interruption interruption) {
+        this.interruption = interruption;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        PrintWriter out = command.commandLine().getOut();
+        PrintWriter err = command.commandLine().getErr();
+        try (OutboxPipeline pipeline = PipelineStart.start(arguments, new ConsoleProgress(err))) {
+            interruption.endsInOrder();
+            LocalStack stack = pipeline.stack();
+            // Quoted, so that a shell takes the line as it is: the URL has an ampersand.
+            out.println("JDBC_URL='" + jdbcUrl(stack).replace("'", "'\\''") + "'");
+            out.println("KAFKA_BOOTSTRAP_SERVERS=" + stack.bootstrapServers());
+            out.println("CONNECT_URL=" + stack.connectUrl());
+            Map<String, StackProcess> parts = parts(stack);
+            parts.forEach((name, part) -> out.println(name + "=" + part.pid()));
+            out.flush();
+            Optional<SlotMonitor> monitor = LocalMonitor.start(stack, arguments.monitorPort(), out, err);
+            try {
+                err.println("The pipeline runs; logs are in " + stack.workFolder() + ". Press Ctrl-C to stop it.");
+                err.flush();
+                ComponentSupervisor watch = new ComponentSupervisor(parts, out, err);
+                while (!interruption.await(LOOK)) {
+                    interruption.breakingOff(watch::look);
+                }
+            } finally {
+                // Before the pipeline ends: what it watches is not to end under it, nor its folder.
+                monitor.ifPresent(SlotMonitor::close);
+            }
+        }
+        PipelineStart.tellWhatStays(arguments, err);
+        return 0;
+    }
+
+    /** The password of an embedded database is made for this run; that of a given one is somebody's secret. */
+    private String jdbcUrl(LocalStack stack) {
+        return arguments.usesGivenDatabase()
+                ? stack.postgres().jdbcUrlWithoutPassword()
+                : stack.postgres().jdbcUrl();
+    }
+
+    private static Map<String, StackProcess> parts(LocalStack stack) {
+        Map<String, StackProcess> parts = new LinkedHashMap<>();
+        stack.postgresProcess().ifPresent(postgres -> parts.put("POSTGRES_PID", postgres));
+        parts.put("KAFKA_PID", stack.kafkaProcess());
+        parts.put("CONNECT_PID", stack.connectProcess());
+        return parts;
+    }
+}

@@ -1,0 +1,33 @@
+package io.outboxcdc.devcli.demo;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: somebody who looks at the worker when it is the database that is the wrong one. */
+class WhereToLookTest {
+
+    private static final WhereToLook.Slot FREE = new WhereToLook.Slot("outbox", false, "12 MB");
+    private static final WhereToLook.Slot READ = new WhereToLook.Slot("other", true, "56 bytes");
+
+    @Test
+    void withoutASlotItIsTheDatabase() {
+        assertThat(sentence()).contains("No replication slot", "db:5432/shop", "--jdbc-url");
+    }
+
+    @Test
+    void withASlotThatNobodyReadsItIsTheConnector() {
+        assertThat(sentence(FREE)).contains("slot outbox", "/connectors/<name>/status");
+    }
+
+    @Test
+    void withASlotThatIsReadItIsTheWayFromThereToTheKafkaThatWasGiven() {
+        assertThat(sentence(FREE, READ)).contains("slot other", "a lag of 56 bytes", "kafka:9092", "publication");
+    }
+
+    private static String sentence(WhereToLook.Slot... slots) {
+        return WhereToLook.sentence("db:5432/shop", "kafka:9092", List.of(slots));
+    }
+}

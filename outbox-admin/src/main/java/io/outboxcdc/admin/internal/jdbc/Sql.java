@@ -1,0 +1,138 @@
+package io.outboxcdc.admin.internal.jdbc;
+
+import io.outboxcdc.admin.model.TableId;
+import org.jspecify.annotations.Nullable;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** JDBC calls, and quoting for statements that take no parameters. */
+public final class Sql {
+    /** Maps the current row. */
+    public interface RowMapper<T> {
+        T map(ResultSet row) throws SQLException;
+    }
+
+    /** Consumes the current row. */
+    public interface RowHandler {
+        void accept(ResultSet row) throws SQLException;
+    }
+
+    private Sql() {}
+
+    /** Valid with either setting of {@code standard_conforming_strings}. */
+    public static String literal(String text) {
+        return "E'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'";
+    }
+
+    /** The right-hand side of a comparison with a list, which may be empty. */
+    public static String isAnyOf(List<String> values, String type) {
+        return values.stream()
+                .map(Sql::literal)
+                .collect(Collectors.joining(", ", " = ANY (ARRAY[", "]::" + type + "[])"));
+    }
+
+    public static String timestamp(Instant time) {
+        return "timestamptz '" + time + "'";
+    }
+
+    /** A bookkeeping table that the installation scripts create next to an outbox, such as {@code outbox_slot}. */
+    public static TableId related(TableId outbox, String suffix) {
+        return new TableId(outbox.schema(), outbox.name() + "_" + suffix);
+    }
+
+    /** Whether the table exists and has this column, which tells our bookkeeping from an unrelated table of the same name. */
+    public static boolean exists(Connection connection, TableId table, String column) throws SQLException {
+        return isTrue(
+                connection,
+                "SELECT true FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace"
+                        + " WHERE nspname = ? AND relname = ? AND attname = ?",
+                table.schema(),
+                table.name(),
+                column);
+    }
+
+    /** Runs a statement and returns the number of rows that it changed. */
+    public static long execute(Connection connection, String sql, @Nullable Object... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            bind(statement, values);
+            statement.execute();
+            return statement.getLargeUpdateCount();
+        }
+    }
+
+    /** The first column of each row, without NULLs. */
+    public static List<String> texts(Connection connection, String sql, @Nullable Object... values)
+            throws SQLException {
+        return list(connection, sql, row -> Optional.ofNullable(row.getString(1)), values).stream()
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** The value of a query that always returns one. */
+    public static String text(Connection connection, String sql, @Nullable Object... values) throws SQLException {
+        return texts(connection, sql, values).get(0);
+    }
+
+    public static long number(Connection connection, String sql, @Nullable Object... values) throws SQLException {
+        return Long.parseLong(text(connection, sql, values));
+    }
+
+    public static boolean isTrue(Connection connection, String sql, @Nullable Object... values) throws SQLException {
+        return texts(connection, "SELECT (" + sql + ")::text", values).contains("true");
+    }
+
+    public static boolean tracksCommitTimes(Connection connection) throws SQLException {
+        return isTrue(connection, "SELECT current_setting('track_commit_timestamp')::boolean");
+    }
+
+    /** The result of a query for names and counts. */
+    public static Map<String, Long> counts(Connection connection, String sql) throws SQLException {
+        Map<String, Long> counts = new TreeMap<>();
+        forEach(connection, sql, row -> counts.put(row.getString(1), row.getLong(2)));
+        return counts;
+    }
+
+    public static <T> Optional<T> first(
+            Connection connection, String sql, RowMapper<T> mapper, @Nullable Object... values) throws SQLException {
+        return list(connection, sql, mapper, values).stream().findFirst();
+    }
+
+    public static <T> List<T> list(Connection connection, String sql, RowMapper<T> mapper, @Nullable Object... values)
+            throws SQLException {
+        List<T> rows = new ArrayList<>();
+        forEach(connection, sql, row -> rows.add(mapper.map(row)), values);
+        return rows;
+    }
+
+    /** Inside a transaction the rows are streamed; in auto-commit mode the driver holds them all. */
+    public static void forEach(Connection connection, String sql, RowHandler handler, @Nullable Object... values)
+            throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(sql)) {
+            bind(query, values);
+            if (query.getFetchSize() == 0) {
+                query.setFetchSize(5_000);
+            }
+            try (ResultSet row = query.executeQuery()) {
+                while (row.next()) {
+                    handler.accept(row);
+                }
+            }
+        }
+    }
+
+    private static void bind(PreparedStatement statement, @Nullable Object[] values) throws SQLException {
+        for (int i = 0; i < values.length; i++) {
+            statement.setObject(i + 1, values[i]);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.slot.LossEstimator;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.operations.slot.SlotContext.Reader;
+import io.outboxcdc.operations.slot.SlotContext.Slot;
+import io.outboxcdc.operations.slot.SlotDatabase;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Reads the database for a deployment, and compares its slot with the stored offset. */
+final class DatabaseReview {
+
+    private final DatabaseAddress database;
+    private final Map<String, String> settings;
+    private final String slot;
+
+    DatabaseReview(DatabaseAddress database, Map<String, String> settings) {
+        this.database = database;
+        this.settings = settings;
+        this.slot = Pipeline.of(settings).slot().orElse("");
+    }
+
+    /** Empty when the database cannot be read, which adds a finding. */
+    Optional<Catalog> catalog(List<Finding> findings) {
+        try (Connection connection = database.connect()) {
+            return Optional.of(new CatalogReader(connection).read(Pipeline.of(settings)));
+        } catch (SQLException e) {
+            findings.add(unreadable(e));
+            return Optional.empty();
+        }
+    }
+
+    /** @param connector reads the deployed connector and its offset; called after the slot has been read */
+    List<Finding> offset(Supplier<Optional<Reader>> connector) {
+        try (Connection connection = database.connect()) {
+            SlotDatabase slots = slotDatabase(connection);
+            Optional<Slot> found = slots.read(Optional.empty()).slot();
+            Optional<Reader> reader = connector.get();
+            SlotContext situation = new SlotContext(slots.read(reader).server(), found, reader);
+            Pipeline pipeline = Pipeline.of(settings);
+            int timeline = timeline(connection);
+            List<Finding> offset = OffsetReview.problems(pipeline, situation, timeline);
+            return offset.isEmpty() && !OffsetReview.isLeftToTask(pipeline, situation, timeline)
+                    ? passed(connection, situation)
+                    : offset;
+        } catch (SQLException e) {
+            return List.of(unreadable(e));
+        }
+    }
+
+    /** The slot of an outbox that has no registry of its own may be registered in {@code public.outbox_slot}. */
+    private SlotDatabase slotDatabase(Connection connection) throws SQLException {
+        CatalogReader catalog = new CatalogReader(connection);
+        for (CatalogTable table : catalog.outboxTables(Pipeline.of(settings))) {
+            TableId id = table.id();
+            if (catalog.table(new TableId(id.schema(), id.name() + "_slot"), "").isPresent()) {
+                return new SlotDatabase(connection, slot, List.of(id));
+            }
+        }
+        return new SlotDatabase(connection, slot);
+    }
+
+    /** 0 on a standby, and where a managed service refuses the function. */
+    private static int timeline(Connection connection) {
+        try {
+            return Sql.list(
+                            connection,
+                            "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)",
+                            row -> Integer.parseInt(row.getString(1), 16))
+                    .get(0);
+        } catch (SQLException e) {
+            return 0;
+        }
+    }
+
+    private Finding unreadable(SQLException e) {
+        String problem = "cannot read PostgreSQL at " + database + ": " + e.getMessage();
+        return Finding.error(
+                "DATABASE", "server", problem, "Correct --jdbc-url, or omit it to skip the database checks.");
+    }
+
+    private List<Finding> passed(Connection connection, SlotContext situation) throws SQLException {
+        Optional<StoredOffset> stored = situation.reader().flatMap(Reader::offset);
+        Optional<Lsn> position = stored.flatMap(StoredOffset::farthest);
+        Optional<Instant> time = stored.flatMap(StoredOffset::time);
+        boolean idle = situation
+                .slot()
+                .filter(found -> found.reader().isEmpty() && !found.lost())
+                .isPresent();
+        if (!idle || position.isEmpty() || time.isEmpty()) {
+            return List.of();
+        }
+        long late = new LossEstimator(connection, slot)
+                .lateCommits(Reader.publication(settings), position.get(), time.get());
+        return late == 0
+                ? List.of()
+                : List.of(OffsetReview.passed(Pipeline.of(settings), situation, position.get(), time.get(), late));
+    }
+}

@@ -1,0 +1,68 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.model.Pipeline;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Observes whether a connector delivers. A task can be RUNNING and hold its slot while it is stalled, so only an advancing
+ * position counts.
+ */
+final class DeliveryCheck {
+
+    /** Longer than Connect's default offset flush interval, which paces an at-least-once connector. */
+    private static final Duration WITH_HEARTBEAT = Duration.ofMinutes(2);
+
+    private static final Duration WITHOUT_HEARTBEAT = Duration.ofSeconds(15);
+    private static final long FREQUENT_HEARTBEAT_MILLIS = 30_000;
+    private static final String QUERY = "heartbeat.action.query";
+
+    private final ConnectClient connect;
+    private final DeploymentRequest wanted;
+    private final Pipeline pipeline;
+    private final boolean expected;
+
+    DeliveryCheck(ConnectClient connect, DeploymentRequest wanted, List<Finding> findings) {
+        this.connect = connect;
+        this.wanted = wanted;
+        this.pipeline = Pipeline.of(wanted.settings());
+        this.expected = pipeline.sendsHeartbeats()
+                && pipeline.settings().number("heartbeat.interval.ms").orElse(0L) <= FREQUENT_HEARTBEAT_MILLIS
+                && findings.stream().noneMatch(finding -> finding.code().equals(QUERY));
+    }
+
+    /** Waits for the position to advance. Returns no finding if it does, and an error if heartbeats should have advanced it. */
+    List<Finding> await(Consumer<String> status) {
+        // The position, not the process, so that a task that keeps reconnecting does not look like progress.
+        Supplier<Optional<?>> position = wanted.database()
+                .flatMap(address ->
+                        pipeline.slot().map(slot -> TaskWait.ofSlot(address, slot, ReplicationSlot::confirmed)))
+                .orElse(() -> Optional.of(connect.offsets(wanted.name())).filter(offsets -> !offsets.isEmpty()));
+        Duration limit = expected ? WITH_HEARTBEAT : WITHOUT_HEARTBEAT;
+        String connector = "connector " + wanted.name();
+        status.accept("  waiting up to " + limit.toSeconds() + " s for " + connector + " to advance");
+        if (new TaskWait(connect, wanted.name(), limit).untilChanged(position, () -> {})) {
+            return List.of();
+        }
+        String problem = connector + " is RUNNING, but its position has not advanced in " + limit.toSeconds() + " s";
+        return List.of(
+                expected
+                        ? Finding.error(
+                                "DELIVERY_STALLED",
+                                connector,
+                                problem,
+                                "Check the worker's log, the brokers and the topics.")
+                        : Finding.warning(
+                                "DELIVERY_NOT_SEEN",
+                                connector,
+                                problem + ", which is normal for an idle outbox without a frequent " + QUERY,
+                                "Write an event, then run outboxctl verify."));
+    }
+}

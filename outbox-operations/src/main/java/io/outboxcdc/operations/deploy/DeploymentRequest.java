@@ -1,0 +1,45 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.model.Pipeline;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+
+/**
+ * What somebody wants deployed.
+ *
+ * @param name the connector's
+ * @param database where the slot is; without it nothing of the database is looked at
+ * @param kafka properties of a client, to see which topics there are; without them that is not looked at
+ * @param accepted subjects of problems that are known and do not matter
+ */
+public record DeploymentRequest(
+        String name,
+        Map<String, String> settings,
+        Optional<DatabaseAddress> database,
+        Optional<Properties> kafka,
+        Set<String> accepted) {
+
+    /** Reads the database and Kafka for a configuration. A source that cannot be read adds a finding. */
+    public Facts facts(Map<String, String> config, List<Facts.Connector> connectors, List<Finding> findings)
+            throws InterruptedException {
+        return new Facts(
+                name,
+                connectors,
+                database.flatMap(address -> new DatabaseReview(address, config).catalog(findings)),
+                kafka.isPresent() ? KafkaReview.read(kafka.get(), Pipeline.of(config), findings) : Optional.empty());
+    }
+
+    /** The problems, of which those that are accepted refuse nothing. */
+    public List<Finding> applyAccepted(List<Finding> problems) {
+        return problems.stream()
+                .map(problem -> accepted.contains(problem.code()) ? problem.accepted() : problem)
+                .toList();
+    }
+}

@@ -1,0 +1,69 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.catalog.ClusterNode;
+import io.outboxcdc.admin.catalog.Patroni;
+import io.outboxcdc.admin.check.FailoverChecks;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.service.ConnectionFailure;
+
+import java.io.IOException;
+import java.net.URI;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads the primary, its standbys and Patroni for the failover checks. */
+public record FailoverReview(DatabaseAddress database, List<DatabaseAddress> standbys, Optional<URI> patroniUrl) {
+
+    /** Warnings and notes only; none if the {@code known} findings say that the database is unreadable. */
+    public List<Finding> findings(Pipeline pipeline, List<Finding> known) {
+        List<Finding> findings = new ArrayList<>();
+        if (pipeline.slot().isEmpty()
+                || known.stream().anyMatch(found -> found.code().equals("DATABASE"))) {
+            return findings;
+        }
+        String slot = pipeline.slot().get();
+        read(database, slot, findings).ifPresent(primary -> {
+            Map<String, ClusterNode> nodes = new HashMap<>();
+            for (DatabaseAddress address : standbys) {
+                read(address, slot, findings)
+                        .ifPresent(node -> nodes.put(address.url().servers().get(0), node));
+            }
+            findings.addAll(
+                    FailoverChecks.run(slot, primary, nodes, patroniUrl().flatMap(url -> read(url, findings))));
+        });
+        return findings;
+    }
+
+    private static Optional<ClusterNode> read(DatabaseAddress address, String slot, List<Finding> findings) {
+        try (Connection connection = address.connect()) {
+            return Optional.of(ClusterNode.read(connection, slot));
+        } catch (SQLException e) {
+            findings.add(unreadable("server " + address, String.valueOf(e.getMessage())));
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Patroni> read(URI url, List<Finding> findings) {
+        try {
+            return Optional.of(Patroni.read(url));
+        } catch (IOException e) {
+            findings.add(unreadable("Patroni at " + url, ConnectionFailure.why(e)));
+            return Optional.empty();
+        }
+    }
+
+    private static Finding unreadable(String object, String reason) {
+        return Finding.warning(
+                FailoverChecks.NOT_CHECKED,
+                object,
+                "cannot read " + object + ": " + reason,
+                "Check the address, and that it is running.");
+    }
+}

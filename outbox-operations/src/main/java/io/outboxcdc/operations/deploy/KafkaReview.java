@@ -1,0 +1,31 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.kafka.KafkaCluster;
+import io.outboxcdc.admin.kafka.KafkaClusterReader;
+import io.outboxcdc.admin.model.Pipeline;
+import org.apache.kafka.common.KafkaException;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+
+/** Reads Kafka's facts for a deployment. */
+final class KafkaReview {
+
+    private KafkaReview() {}
+
+    /** Empty when Kafka cannot be read, which adds a finding. */
+    static Optional<KafkaCluster> read(Properties client, Pipeline pipeline, List<Finding> findings)
+            throws InterruptedException {
+        try {
+            return Optional.of(KafkaClusterReader.read(client, List.of(pipeline)));
+        } catch (KafkaException e) {
+            String problem = "cannot list Kafka's topics: " + Objects.toString(e.getMessage(), "no response");
+            findings.add(Finding.error(
+                    "KAFKA", "brokers", problem, "Correct --bootstrap-servers, or omit it to skip the Kafka checks."));
+            return Optional.empty();
+        }
+    }
+}

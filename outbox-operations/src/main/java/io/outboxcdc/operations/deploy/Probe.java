@@ -1,0 +1,169 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
+import io.outboxcdc.admin.internal.kafka.TopicFollower;
+import io.outboxcdc.admin.kafka.RecordText;
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Router;
+import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.admin.model.TableId;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Sends one event through the pipeline. The row stays in the outbox, so that {@code verify} can account for the record.
+ *
+ * @param arrival takes the probe's name, and its position and latency
+ */
+public record Probe(
+        Pipeline pipeline,
+        DatabaseAddress database,
+        Properties kafka,
+        Consumer<String> progress,
+        BiConsumer<String, Object> arrival) {
+
+    public static final String NOT_SENT = "PROBE_NOT_SENT";
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /** Empty when the event arrived. */
+    public Optional<Finding> send(String type) throws InterruptedException {
+        try (Connection connection = database.connect()) {
+            Optional<CatalogTable> table = new CatalogReader(connection)
+                    .outboxTables(pipeline).stream().findFirst();
+            Optional<Router> router = table.flatMap(found -> found.router(pipeline));
+            Optional<String> topic = router.flatMap(found -> found.topicOf(type));
+            if (topic.isEmpty()) {
+                return notSent(
+                        "no outbox table routes the aggregate type " + type, "Give an allowed type: --probe TYPE.");
+            }
+            try (TopicFollower follower = TopicFollower.of(kafka, topic.get())) {
+                String marker = marker(connection);
+                insert(connection, table.orElseThrow(), router.orElseThrow(), type, marker);
+                return await(follower, topic.get(), marker);
+            }
+        } catch (SQLException e) {
+            return notSent(
+                    "cannot insert the probe: " + e.getMessage(),
+                    "Use a login that may insert events, or write one yourself and run outboxctl find.");
+        } catch (InterruptException e) {
+            Thread.interrupted();
+            throw new InterruptedException();
+        } catch (KafkaException e) {
+            return Optional.of(Finding.error(
+                    "KAFKA",
+                    "brokers",
+                    KafkaClients.failure(kafka, e),
+                    "Check the brokers and the Read ACL of the topic."));
+        }
+    }
+
+    private Shard shard() {
+        return Shard.of(pipeline.slot().orElse(""));
+    }
+
+    /** A random key that belongs to this connector's shard. */
+    private String marker(Connection connection) throws SQLException {
+        String keys = "(SELECT gen_random_uuid()::text FROM generate_series(1, 10000)) AS keys (" + Shard.KEY + ")";
+        return Sql.text(connection, "SELECT * FROM " + keys + " WHERE " + shard().filter() + " LIMIT 1");
+    }
+
+    private Optional<Finding> await(TopicFollower follower, String topic, String marker) {
+        progress.accept(
+                "Waiting up to " + LIMIT.toSeconds() + " s for the " + shard().connector("probe") + " in " + topic);
+        long start = System.nanoTime();
+        while (System.nanoTime() - start < LIMIT.toNanos()) {
+            for (ConsumerRecord<byte[], byte[]> record : follower.poll(POLL)) {
+                if ((RecordText.of(record.key()) + RecordText.of(record.value())).contains(marker)) {
+                    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+                    progress.accept("The probe arrived after " + millis + " ms.");
+                    arrival.accept(
+                            shard().connector("probe"),
+                            Map.of(
+                                    "topic",
+                                    topic,
+                                    "partition",
+                                    record.partition(),
+                                    "offset",
+                                    record.offset(),
+                                    "millis",
+                                    millis));
+                    return Optional.empty();
+                }
+            }
+        }
+        return Optional.of(Finding.error(
+                "PROBE_NOT_DELIVERED",
+                "topic " + topic,
+                "probe " + marker + " did not arrive in " + topic,
+                "Check the slot's lag, the dead-letter topic and the worker's log."));
+    }
+
+    private static void insert(Connection connection, CatalogTable table, Router router, String type, String marker)
+            throws SQLException {
+        Map<String, String> values = new LinkedHashMap<>();
+        for (ColumnRole role : ColumnRole.values()) {
+            router.column(role, table.columnNames())
+                    .flatMap(table::column)
+                    .filter(column -> role != ColumnRole.ID || !(column.hasDefault() || column.identity()))
+                    .ifPresent(column ->
+                            values.putIfAbsent(TableId.quote(column.name()), value(role, column, type, marker)));
+        }
+        table.columns().stream()
+                .filter(column -> column.name().matches("(?i)timestamp|created.*|occurred.*")
+                        && column.category() == 'D'
+                        && !column.hasDefault())
+                .forEach(column -> values.putIfAbsent(TableId.quote(column.name()), "now"));
+        String sql = "INSERT INTO %s (%s) VALUES (%s)"
+                .formatted(
+                        table.id().sql(),
+                        String.join(", ", values.keySet()),
+                        String.join(", ", Collections.nCopies(values.size(), "?")));
+        try (PreparedStatement insert = connection.prepareStatement(sql)) {
+            int index = 0;
+            for (String value : values.values()) {
+                insert.setObject(++index, value, Types.OTHER);
+            }
+            insert.setQueryTimeout((int) LIMIT.toSeconds());
+            insert.execute();
+        }
+    }
+
+    private static String value(ColumnRole role, CatalogTable.Column column, String type, String marker) {
+        return switch (role) {
+            case ID -> marker;
+            case KEY -> column.category() == 'N' ? "0" : marker;
+            case AGGREGATE_TYPE -> type;
+            case EVENT_TYPE -> "OutboxProbe";
+            case PAYLOAD -> "{\"probe\": \"" + marker + "\"}";
+            case HEADERS -> column.type().endsWith("hstore") ? "" : "{}";
+            case TIMESTAMP -> "now";
+            case SCHEMA_VERSION -> "1";
+        };
+    }
+
+    private static Optional<Finding> notSent(String problem, String fix) {
+        return Optional.of(Finding.warning(NOT_SENT, "probe", problem, fix));
+    }
+}

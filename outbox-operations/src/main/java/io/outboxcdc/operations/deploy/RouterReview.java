@@ -1,0 +1,48 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.model.ConnectorSettings;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.router.OutboxRouter;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.connect.source.SourceRecord;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What the router of this program says to its options, where no worker is asked. */
+final class RouterReview {
+
+    private RouterReview() {}
+
+    static List<Finding> problems(Map<String, String> settings) {
+        return Pipeline.of(settings).routers().stream()
+                .filter(router -> !router.stock())
+                .map(router -> router.setting(""))
+                .flatMap(prefix -> refusal(prefix, settings).stream())
+                .toList();
+    }
+
+    private static Optional<Finding> refusal(String prefix, Map<String, String> settings) {
+        try (OutboxRouter<SourceRecord> router = new OutboxRouter<>()) {
+            Map<String, String> options = new HashMap<>();
+            // Names that it does not know are a problem of their own.
+            for (String name : router.config().names()) {
+                String value = settings.get(prefix + name);
+                if (value != null && !new ConnectorSettings(settings).isReference(prefix + name)) {
+                    options.put(name, value);
+                }
+            }
+            router.configure(options);
+            return Optional.empty();
+        } catch (ConfigException e) {
+            return Optional.of(Finding.error(
+                    prefix.substring(0, prefix.length() - 1),
+                    "router",
+                    "the router refuses its options: " + e.getMessage(),
+                    "Correct them."));
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.Poll;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.operations.OperationException;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Waits for a connector's task. Connect reports RUNNING as soon as it starts a task, and for a while after one has died. */
+record TaskWait(ConnectClient connect, String name, Duration limit) {
+
+    /** Reads one property of a slot; empty if it has none. */
+    static Supplier<Optional<?>> ofSlot(
+            DatabaseAddress database, String slot, Function<ReplicationSlot, Optional<?>> property) {
+        return () -> {
+            try (Connection connection = database.connect()) {
+                return new CatalogReader(connection).slot(slot).flatMap(property);
+            } catch (SQLException e) {
+                throw new OperationException("Cannot read PostgreSQL at " + database + ": " + e.getMessage(), e);
+            }
+        };
+    }
+
+    /** Runs {@code cause}, and returns whether the observed value then changes in time. Fails if the task fails. */
+    boolean untilChanged(Supplier<Optional<?>> observed, Runnable cause) {
+        Optional<?> before = observed.get();
+        cause.run();
+        untilRunning();
+        return Poll.until(
+                () -> isRunning()
+                        && observed.get()
+                                .filter(now -> !before.equals(Optional.of(now)))
+                                .isPresent(),
+                limit);
+    }
+
+    void untilRunning() {
+        if (!Poll.until(this::isRunning, limit)) {
+            throw new OperationException(
+                    "Connector %s is not running after %d s. States of the connector and its tasks: %s."
+                            .formatted(name, limit.toSeconds(), states()));
+        }
+    }
+
+    private boolean isRunning() {
+        List<String> states = states();
+        if (states.contains("FAILED")) {
+            throw new OperationException(
+                    "Connector " + name + " has failed. The trace is in " + ConnectClient.path(name) + "/status.");
+        }
+        return states.size() > 1 && states.stream().allMatch("RUNNING"::equals);
+    }
+
+    private List<String> states() {
+        return connect.status(name)
+                .map(status -> status.findValuesAsText("state"))
+                .orElse(List.of());
+    }
+}

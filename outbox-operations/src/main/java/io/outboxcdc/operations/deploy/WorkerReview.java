@@ -1,0 +1,148 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.service.NearestName;
+import org.postgresql.PGProperty;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** What a worker's answer to a configuration tells: its errors, and the names that it does not know. */
+final class WorkerReview {
+
+    /** Prefixes of settings that no plugin declares, because Connect or Debezium passes them on or matches them by pattern. */
+    private static final List<String> PASSED_ON = List.of(
+            "topic.creation.",
+            "driver.",
+            "internal.",
+            "signal.consumer.",
+            "signal.kafka.",
+            "column.mask.",
+            "column.truncate.",
+            "snapshot.select.statement.overrides.",
+            "topic.key.");
+
+    /** Settings that Debezium reads without declaring them to Connect. */
+    private static final Set<String> UNDECLARED = Set.of(
+            "topic.heartbeat.prefix",
+            "topic.heartbeat.name",
+            "topic.delimiter",
+            "topic.cache.size",
+            "topic.transaction",
+            "topic.regex",
+            "topic.replacement",
+            "offset.mismatch.strategy",
+            "money.fraction.digits",
+            "poll.dispatch.interval.ms",
+            "queue.provider.type",
+            "read.only",
+            "signal.file",
+            "include.schema.changes");
+
+    /** Harmless leftovers from Debezium 1 and from its other connectors. */
+    private static final Predicate<String> LEFTOVER = Pattern.compile(
+                    "database\\.server\\.(name|id)|(database|schema)\\.history\\..*")
+            .asMatchPredicate();
+
+    /** Debezium's lists of names that prefix settings of their own. */
+    private static final List<String> PREFIX_LISTS = List.of("converters", "post.processors");
+
+    private static final String TYPE = ".type";
+
+    private WorkerReview() {}
+
+    static List<Finding> problems(Map<String, String> settings, ConfigCheck check) {
+        return problems(settings, check, Set.of());
+    }
+
+    /** @param deployed the settings that the connector already runs with; an unknown one among them does not block a change */
+    static List<Finding> problems(Map<String, String> settings, ConfigCheck check, Set<String> deployed) {
+        List<Finding> problems = new ArrayList<>();
+        check.problems()
+                .forEach((setting, errors) -> errors.forEach(error -> problems.add(Finding.error(
+                        setting,
+                        "setting " + setting,
+                        "the worker refuses " + setting + ": " + error,
+                        remedy(setting, error)))));
+        for (String setting : unknown(settings, check)) {
+            // OutboxRouter fails on an unknown option, unlike the stock router.
+            boolean ofTransform = setting.startsWith("transforms.");
+            boolean harmless = LEFTOVER.test(setting) || (deployed.contains(setting) && !ofTransform);
+            problems.add(new Finding(
+                    setting,
+                    harmless ? Finding.Level.WARNING : Finding.Level.ERROR,
+                    "setting " + setting,
+                    "unknown setting " + setting + (ofTransform ? "" : ": Kafka Connect ignores it"),
+                    NearestName.of(setting, check.knownKeys())
+                            .map(nearest -> "Did you mean " + nearest + "?")
+                            .orElse("Remove it.")));
+        }
+        return problems;
+    }
+
+    /**
+     * The settings with misspelt names put right where nothing else has the right one. Else the default would be looked at in
+     * place of what somebody wants, such as another slot.
+     *
+     * @param accepted names that are meant as they are, and have no effect
+     */
+    static Map<String, String> asMeant(Map<String, String> settings, ConfigCheck check, Set<String> accepted) {
+        Map<String, String> meant = new TreeMap<>(settings);
+        for (String setting : unknown(settings, check)) {
+            if (accepted.contains(setting) || LEFTOVER.test(setting)) {
+                continue;
+            }
+            String value = settings.get(setting);
+            NearestName.of(setting, check.knownKeys()).ifPresent(nearest -> meant.putIfAbsent(nearest, value));
+        }
+        return meant;
+    }
+
+    private static List<String> unknown(Map<String, String> settings, ConfigCheck check) {
+        Set<String> passedOn = passedOn(settings, check);
+        return settings.keySet().stream()
+                .filter(setting -> !check.knownKeys().contains(setting) && !UNDECLARED.contains(setting))
+                .filter(setting -> !setting.startsWith("database.")
+                        || PGProperty.forName(setting.substring("database.".length())) == null)
+                .filter(setting -> passedOn.stream().noneMatch(setting::startsWith))
+                .toList();
+    }
+
+    /** The connector blames the host's name for every connection that fails. */
+    private static String remedy(String setting, String error) {
+        return error.contains("authentication failed")
+                ? "Correct database.user or database.password, or what the worker puts in their place."
+                : "Correct " + setting + ".";
+    }
+
+    private static Set<String> passedOn(Map<String, String> settings, ConfigCheck check) {
+        Set<String> prefixes = new HashSet<>(PASSED_ON);
+        PREFIX_LISTS.stream()
+                .flatMap(list -> Arrays.stream(settings.getOrDefault(list, "").split(",", -1)))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .forEach(name -> prefixes.add(name + "."));
+        // Older workers, and converters such as Avro's, do not declare a converter's settings.
+        Stream.of("key.converter.", "value.converter.", "header.converter.")
+                .filter(prefix -> check.knownKeys().stream()
+                        .noneMatch(key -> key.startsWith(prefix) && !key.endsWith("plugin.version")))
+                .forEach(prefixes::add);
+        // Common next to converters that ignore it.
+        prefixes.addAll(List.of("key.converter.schemas.enable", "value.converter.schemas.enable"));
+        // Of a class that is not there nobody can know the settings.
+        check.problems().keySet().stream()
+                .flatMap(setting -> setting.endsWith(TYPE)
+                        ? Stream.of(setting.substring(0, setting.length() - TYPE.length()))
+                        : setting.endsWith("converter") ? Stream.of(setting) : Stream.empty())
+                .forEach(name -> prefixes.add(name + "."));
+        return prefixes;
+    }
+}

@@ -1,0 +1,162 @@
+package io.outboxcdc.operations.redrive;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.kafka.RecordText;
+import io.outboxcdc.admin.kafka.TopicScanner;
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.Router;
+import io.outboxcdc.operations.topic.EventId;
+import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.topic.HeaderText;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** Compares the events of a {@link RedrivePlanner} with what consumers have been sent since. */
+record PublishedEvents(LetterSource source) {
+
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
+    private static final int FILTER_BITS = 1 << 26;
+
+    /** Only a UUID identifies an event across topics. */
+    private static final String DELIVERED = """
+            UPDATE plan SET facts = facts || '{IN_TOPIC}' FROM sent
+            WHERE sent.id = plan.event AND (sent.is_uuid OR sent.record_key = plan.record_key AND EXISTS (
+                SELECT FROM route WHERE (target, aggregate_type) = (plan.target, plan.aggregate_type) AND topic IN ('', sent.topic)));
+            UPDATE history SET published = true FROM plan WHERE 'IN_TOPIC' = ANY (facts) AND (plan.target, plan.event) = (history.target, history.event)""";
+
+    /** Rows also cover events that are still in the slot. An update changes a row's commit order, but not its creation time. */
+    private static final String LATER_ROWS = """
+            UPDATE plan SET facts = facts || '{OVERTAKEN}' WHERE number IN (
+                SELECT number FROM plan JOIN (
+                    SELECT aggregate_type, aggregate_id, max(origin) FILTER (WHERE published) AS origin,
+                        max(rank) FILTER (WHERE origin IS NULL) AS rank, max(written) FILTER (WHERE origin IS NULL) AS written
+                    FROM neighbour LEFT JOIN history ON (history.target, event) = (neighbour.target, id) WHERE id <> '' GROUP BY 1, 2
+                ) AS last USING (aggregate_type, aggregate_id) LEFT JOIN neighbour AS own USING (from_relid, place)
+                WHERE last.origin > plan.origin OR last.rank > own.rank OR last.written > own.written)""";
+
+    /** Records also cover deleted rows. Where neither capture times nor rows tell the order, the other event counts as later. */
+    private static final String LATER_RECORDS = """
+            UPDATE plan SET facts = facts || '{OVERTAKEN}' WHERE number IN (
+                SELECT number FROM plan JOIN route USING (target, aggregate_type) JOIN (
+                    SELECT topic, record_key, max(origin) AS origin, max(sent.millis) FILTER (WHERE origin IS NULL) AS millis,
+                        max(sent.millis) FILTER (WHERE origin IS NULL AND neighbour.id IS NULL) AS millis_without_row
+                    FROM sent LEFT JOIN history ON event = sent.id AND published LEFT JOIN neighbour USING (id) WHERE NOT replayed GROUP BY 1, 2
+                ) AS last USING (record_key) LEFT JOIN neighbour AS own USING (from_relid, place)
+                WHERE route.topic IN ('', last.topic) AND (last.origin > plan.origin OR %s AND last.millis > plan.millis OR plan.millis <=
+                    CASE WHEN own.rank IS NULL OR repeated AND own.written IS NULL THEN last.millis ELSE millis_without_row END))""";
+
+    /** In hexadecimal, because a key can be binary. */
+    static String key(ConsumerRecord<?, ?> record) {
+        return HexFormat.of().formatHex(RecordText.of(record.key()).getBytes(UTF_8));
+    }
+
+    /** Fills {@code route} with the topics of the planned events, and {@code sent} with the records that may share an id or key with one. */
+    void load() throws SQLException {
+        Set<String> routes = loadRoutes();
+        BitSet filter = idsAndKeys();
+        long since = Sql.number(source.connection(), "SELECT min(millis) FROM plan") - CLOCK_SKEW.toMillis();
+        EventTopics names = source.topics();
+        List<String> topics = source.kafka().topics().stream()
+                .filter(topic -> names.contains(topic) && !names.deadLetters().contains(topic))
+                .filter(topic ->
+                        names.origin() != EventTopics.Origin.ANY || routes.contains(topic) || routes.contains(""))
+                .toList();
+        source.execute(
+                "CREATE TEMPORARY TABLE sent (topic text, record_key text, id text, is_uuid boolean, millis bigint, replayed boolean)");
+        boolean timed = hasCaptureTimes();
+        AtomicLong read = new AtomicLong();
+        for (TopicScanner.Range range : source.kafka().ranges(topics)) {
+            source.kafka().read(timed ? source.kafka().since(range, since) : range, records -> {
+                List<List<Object>> rows = new ArrayList<>();
+                for (ConsumerRecord<?, ?> record : records) {
+                    String id = HeaderText.of(record.headers(), HeaderText.ID).orElse("");
+                    if (filter.get(bit(id)) || filter.get(bit(key(record)))) {
+                        rows.add(List.of(
+                                record.topic(),
+                                key(record),
+                                id,
+                                EventId.parse(id).isPresent(),
+                                timed ? record.timestamp() : Long.MAX_VALUE,
+                                record.headers().lastHeader(HeaderText.REPLAY) != null));
+                    }
+                }
+                source.insert("INSERT INTO sent VALUES (?, ?, ?, ?, ?, ?)", rows);
+                source.progress().say(read.addAndGet(records.size()) + " published events checked");
+            });
+        }
+        source.execute("ANALYZE sent, route");
+    }
+
+    /** Marks events that reached their topic in another way, such as a manual reinsert. */
+    void markDelivered() throws SQLException {
+        source.execute(DELIVERED);
+    }
+
+    void markOutOfOrder() throws SQLException {
+        source.execute(LATER_ROWS);
+        source.execute(LATER_RECORDS.formatted(hasCaptureTimes()));
+    }
+
+    /** With a timestamp column, a record's time says nothing about when it was published. */
+    private boolean hasCaptureTimes() {
+        return source.tables().stream()
+                .allMatch(table -> table.find(ColumnRole.TIMESTAMP).isEmpty());
+    }
+
+    private Set<String> loadRoutes() throws SQLException {
+        Set<String> all = new HashSet<>();
+        List<List<Object>> rows = new ArrayList<>();
+        for (int target = 0; target < source.tables().size(); target++) {
+            for (String type : Sql.texts(
+                    source.connection(), "SELECT DISTINCT aggregate_type FROM plan WHERE target = " + target)) {
+                for (String topic : topicsOf(source.tables().get(target).router(), type)) {
+                    all.add(topic);
+                    rows.add(List.of(target, type, topic));
+                }
+            }
+        }
+        source.execute("CREATE TEMPORARY TABLE route (target int, aggregate_type text, topic text)");
+        source.insert("INSERT INTO route VALUES (?, ?, ?)", rows);
+        return all;
+    }
+
+    /** None if the router rejects the type. An empty name stands for any topic, where the routing is unknown. */
+    private List<String> topicsOf(Router router, String type) {
+        if (Stream.of("route.topic.regex", "route.topic.replacement").anyMatch(router.options()::isReference)) {
+            return List.of("");
+        }
+        return router.topicOf(type).filter(topic -> !type.isBlank() && topic.matches("[\\w.-]{1,249}")).stream()
+                .flatMap(topic -> EventTopics.renamed(source.outbox().pipeline(), topic).stream())
+                .map(topic -> source.topics().contains(topic) ? topic : "")
+                .toList();
+    }
+
+    /** A filter of fixed size; a false match only costs a row in {@code sent}. */
+    private BitSet idsAndKeys() throws SQLException {
+        BitSet filter = new BitSet(FILTER_BITS);
+        // The driver streams rows only inside a transaction.
+        source.connection().setAutoCommit(false);
+        Sql.forEach(
+                source.connection(),
+                "SELECT unnest(ARRAY[event, record_key]) FROM plan",
+                row -> filter.set(bit(row.getString(1))));
+        source.connection().setAutoCommit(true);
+        return filter;
+    }
+
+    private static int bit(String text) {
+        return Math.floorMod(text.hashCode(), FILTER_BITS);
+    }
+}

@@ -1,0 +1,120 @@
+package io.outboxcdc.operations.redrive;
+
+import io.outboxcdc.admin.catalog.ShardReader;
+import io.outboxcdc.admin.deadletter.DeadLetter;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.replay.ReplayPlan;
+import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.table.MappedTable;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Reinserts the rows of dead letters. Each batch resolves its letters in the same transaction, so that a rerun duplicates nothing. */
+public final class Redrive {
+
+    private static final int SIZE = 2_000;
+
+    /** The plan's number replaces the row's own order. */
+    private static final String QUEUE = """
+            (target, id, aggregate_type, aggregate_id, created_at, serial, place, from_relid)
+            SELECT plan.target, found.id, plan.aggregate_type, plan.aggregate_id, found.created_at, number, plan.place, plan.from_relid
+            FROM plan, CAST(entry AS %s) AS found WHERE entry IS NOT NULL AND %s""";
+
+    /** The current time, because the partition of the original one may be gone. */
+    private static final String REBUILD = """
+            (target, id, aggregate_type, aggregate_id, created_at, serial, data)
+            SELECT target, event_id, aggregate_type, aggregate_id, now(), number, ROW(%s)::text FROM plan WHERE entry IS NULL AND target = %s AND %s""";
+
+    private final LetterSource source;
+    private final RedriveOptions options;
+    private final RedrivePlanner planner;
+    private final StagedLetters letters;
+
+    public Redrive(LetterSource source, RedriveOptions options) {
+        this.source = source;
+        this.options = options;
+        this.planner = new RedrivePlanner(source, options);
+        this.letters = new StagedLetters(source);
+    }
+
+    public StagedLetters.Selected select(Predicate<DeadLetter> selection) throws SQLException, InterruptedException {
+        return letters.load(selection, planner::body);
+    }
+
+    /** Plans the redrive of a selection that is not empty. The slot defaults to the connector's. */
+    public RedrivePlan plan(Optional<String> slot) throws SQLException {
+        options.corrections().validate(source);
+        List<String> lost = new ShardReader(source.connection())
+                .lostSlots(List.of(
+                        slot.orElseGet(() -> Shard.of(source.outbox().slot()).base())));
+        if (!lost.isEmpty() && !source.tables().stream().allMatch(Corrections::isRelayed)) {
+            throw new OperationException(ReplayPlan.undeliverable("redrive", lost));
+        }
+        planner.build();
+        return planner.summary();
+    }
+
+    /** Returns the number of redriven events. If that is less than planned, {@link #outcomes} has the reasons. */
+    public long apply(RedrivePlan plan, Consumer<String> progress) throws SQLException {
+        source.connection().setAutoCommit(false);
+        letters.journal();
+        letters.resolve("delivered", "SELECT target, event FROM plan WHERE outcome = 'DELIVERED'");
+        source.connection().commit();
+        long events =
+                plan.groups().stream().mapToLong(RedrivePlan.Group::events).sum();
+        long redriven = 0;
+        for (long done = 0; done < events; done += SIZE) {
+            redriven += redriveBatch(done, progress);
+            progress.accept("Redriven: " + redriven + " of " + plan.count(RedriveOutcome.REDRIVE));
+        }
+        return redriven;
+    }
+
+    public RedrivePlan outcomes() throws SQLException {
+        return planner.summary();
+    }
+
+    private long redriveBatch(long after, Consumer<String> progress) throws SQLException {
+        String due = "outcome = 'REDRIVE' AND number > %s AND number <= %s".formatted(after, after + SIZE);
+        ReplayQueue queue = new ReplayQueue(source.connection(), source.tables());
+        queue.insert(QUEUE.formatted(queue.table(), due));
+        if (options.rebuild()) {
+            for (MappedTable table : source.tables()) {
+                queue.insert(REBUILD.formatted(rebuiltValues(queue, table), planner.target(table), due));
+            }
+        }
+        queue.loadReplacing(options.corrections()::expressions).stream()
+                .map(ReplayQueue.Refusal::reason)
+                .distinct()
+                .forEach(reason -> progress.accept("Rejected: " + reason));
+        if (planner.mark(
+                        RedrivePlan.Fact.INSERT_FAILED,
+                        due + " AND number NOT IN (SELECT serial FROM " + queue.table() + ")")
+                > 0) {
+            planner.decide();
+            queue.removeIf("serial NOT IN (SELECT number FROM plan WHERE " + due + ")");
+        }
+        queue.move();
+        letters.resolve("redriven", "SELECT target, event FROM plan WHERE " + due);
+        long redriven = queue.size();
+        source.connection().commit();
+        return redriven;
+    }
+
+    /** A column that the letter lacks was added later, or is not captured. */
+    private String rebuiltValues(ReplayQueue queue, MappedTable table) throws SQLException {
+        Map<String, String> values = queue.defaults(table);
+        values.replaceAll(
+                (column, fallback) -> "CASE WHEN body -> %1$s IS NULL THEN (%2$s)::text ELSE body ->> %1$s END"
+                        .formatted(Sql.literal(column), fallback));
+        options.corrections().expressions(table).forEach(values::replace);
+        return String.join(", ", values.values());
+    }
+}

@@ -1,0 +1,127 @@
+package io.outboxcdc.operations.redrive;
+
+import io.outboxcdc.admin.deadletter.DeadLetter;
+import io.outboxcdc.admin.deadletter.DeadLetterReader;
+import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.TableId;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+
+/** All unresolved letters, in the temporary table {@code letter}, and the writes to their journals. */
+public final class StagedLetters {
+
+    /** {@code target} numbers the outbox. {@code event} is the id, or the position of a letter without one. */
+    private static final String CREATE = """
+            CREATE TEMPORARY TABLE letter (target int, topic_id text, record_partition int, record_offset bigint, record_millis bigint,
+                letter_fingerprint uuid, event_id text, reason text, event text, selected boolean,
+                aggregate_type text, aggregate_id text, record_key text, body text)""";
+
+    private static final String COLUMNS =
+            "topic_id, record_partition, record_offset, record_millis, letter_fingerprint, event_id, reason";
+
+    private static final String RESOLVE = """
+            UPDATE %s AS journal SET state = ?, resolved_at = now(), resolved_by = session_user FROM letter
+            WHERE (journal.topic_id, journal.record_partition, journal.record_offset) = (letter.topic_id, letter.record_partition, letter.record_offset)
+                AND (letter.target, letter.event) IN (%s)""";
+
+    /** The selected letters by reason, and the number of all unresolved ones. */
+    public record Selected(Map<String, Long> reasons, long unresolved) {
+
+        public long count() {
+            return reasons.values().stream().mapToLong(Long::longValue).sum();
+        }
+    }
+
+    private final LetterSource source;
+    private final List<TableId> journals = new ArrayList<>();
+
+    public StagedLetters(LetterSource source) {
+        this.source = source;
+    }
+
+    /**
+     * Locks out other redrives and discards, and reads the letters.
+     *
+     * @param body what to keep of a selected letter's row; may be empty
+     */
+    Selected load(Predicate<DeadLetter> selection, BiFunction<DeadLetter, LetterRow, String> body)
+            throws SQLException, InterruptedException {
+        AdvisoryLock.DEAD_LETTERS.acquire(source.connection());
+        source.execute(CREATE);
+        source.scan(
+                false,
+                batch -> source.insert(
+                        "INSERT INTO letter VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, nullif(?, ''))",
+                        batch.stream()
+                                .map(entry -> values(entry, selection.test(entry.letter()), body))
+                                .toList()));
+        source.execute("CREATE INDEX ON letter USING hash (event); ANALYZE letter");
+        // The letters of one event are resolved together.
+        source.execute(
+                "UPDATE letter SET selected = true WHERE NOT selected AND (target, event) IN (SELECT target, event FROM letter WHERE selected)");
+        Map<String, Long> reasons =
+                Sql.counts(source.connection(), "SELECT reason, count(*) FROM letter WHERE selected GROUP BY 1");
+        return new Selected(reasons, Sql.number(source.connection(), "SELECT count(*) FROM letter"));
+    }
+
+    public Selected planDiscard(Predicate<DeadLetter> selection) throws SQLException, InterruptedException {
+        return load(selection, (letter, row) -> "");
+    }
+
+    /** Resolves the selected letters without publishing their events. */
+    public void applyDiscard() throws SQLException {
+        source.connection().setAutoCommit(false);
+        journal();
+        resolve("discarded", "SELECT target, event FROM letter WHERE selected");
+        source.connection().commit();
+    }
+
+    /** Adds all staged letters to the journals, unselected ones too, because readers rely on a journal having no gaps. */
+    void journal() throws SQLException {
+        for (String target : Sql.texts(source.connection(), "SELECT DISTINCT target FROM letter")) {
+            TableId journal = JournalTable.ensure(source, source.tableIds().get(Integer.parseInt(target)));
+            source.execute(
+                    "INSERT INTO %1$s (%2$s) SELECT %2$s FROM letter WHERE target = %3$s ON CONFLICT DO NOTHING; ANALYZE %1$s"
+                            .formatted(journal.sql(), COLUMNS, target));
+            journals.add(journal);
+        }
+    }
+
+    /** Resolves the letters of the events that a query for {@code (target, event)} returns. */
+    void resolve(String state, String events) throws SQLException {
+        for (TableId journal : journals) {
+            source.execute(RESOLVE.formatted(journal.sql(), events), state);
+        }
+    }
+
+    private List<Object> values(
+            DeadLetterReader.Entry entry, boolean selected, BiFunction<DeadLetter, LetterRow, String> body) {
+        int target = source.tableIds().indexOf(entry.outbox());
+        DeadLetter letter = entry.letter();
+        ConsumerRecord<?, ?> record = letter.record();
+        LetterRow row = LetterRow.of(letter, source.tables().get(target));
+        return List.of(
+                target,
+                entry.topicId(),
+                record.partition(),
+                record.offset(),
+                record.timestamp(),
+                letter.fingerprint(),
+                letter.id(),
+                letter.reason(),
+                letter.id().isEmpty() ? letter.position() : letter.id(),
+                selected,
+                row.text(ColumnRole.AGGREGATE_TYPE),
+                row.text(ColumnRole.KEY),
+                PublishedEvents.key(record),
+                selected ? body.apply(letter, row) : "");
+    }
+}

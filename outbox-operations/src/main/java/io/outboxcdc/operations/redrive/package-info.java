@@ -1,0 +1,5 @@
+/** Redrives and discards dead letters. */
+@NullMarked
+package io.outboxcdc.operations.redrive;
+
+import org.jspecify.annotations.NullMarked;

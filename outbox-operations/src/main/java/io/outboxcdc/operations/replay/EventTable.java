@@ -1,0 +1,120 @@
+package io.outboxcdc.operations.replay;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.CatalogTable.Column;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.table.MappedTable;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A table that holds rows to replay: an outbox, or a detached partition, which has missed later changes to the outbox.
+ *
+ * @param name the name for SQL
+ */
+record EventTable(MappedTable outbox, String name, boolean detached) {
+    /** Partitions that maintenance has detached, or is detaching, and has not dropped yet. */
+    private static final String DETACHED = """
+            SELECT name FROM %s, format('%%I.%%I', ?, partition_name) AS name
+            WHERE dropped_at IS NULL AND to_regclass(name) IS NOT NULL AND NOT EXISTS (
+                SELECT FROM pg_inherits WHERE inhparent = ?::regclass AND inhrelid = to_regclass(name) AND NOT inhdetachpending)
+            ORDER BY range_from DESC""";
+
+    /** The value for a column that was added later; NULL if it needs one and has no default. */
+    static final String DEFAULT = """
+            SELECT coalesce(pg_get_expr(adbin, adrelid), pg_get_expr(typdefaultbin, 0),
+                'nextval(' || quote_literal(pg_get_serial_sequence(attrelid::regclass::text, attname)) || ')',
+                CASE WHEN NOT (attnotnull OR typnotnull) THEN 'NULL::text' END)
+            FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum JOIN pg_type t ON t.oid = atttypid
+            WHERE attrelid = ?::regclass AND attname = ?""";
+
+    /** Each outbox, followed by its detached partitions. */
+    static List<EventTable> all(Connection connection, List<MappedTable> outboxes) throws SQLException {
+        List<EventTable> tables = new ArrayList<>();
+        for (MappedTable outbox : outboxes) {
+            tables.add(new EventTable(outbox, outbox.id().sql(), false));
+            TableId partitions = Sql.related(outbox.id(), "partition");
+            if (Sql.exists(connection, partitions, "sealed_lsn")) {
+                Sql.texts(
+                                connection,
+                                DETACHED.formatted(partitions.sql()),
+                                outbox.id().schema(),
+                                outbox.id().sql())
+                        .forEach(name -> tables.add(new EventTable(outbox, name, true)));
+            }
+        }
+        return tables;
+    }
+
+    /** The columns that a replay preserves. The relay's {@code seq} is the publishing order, so it is assigned again. */
+    static List<Column> preserved(MappedTable outbox) {
+        return outbox.columns().values().stream()
+                .filter(column -> !column.generated())
+                .filter(column -> !(column.identity() && column.name().equals("seq"))
+                        || column.equals(outbox.column(ColumnRole.ID)))
+                .toList();
+    }
+
+    /** Whether this is the shipped time column, the only one whose value a replay may adjust. */
+    static boolean isCreatedAt(Column column) {
+        return column.name().equals("created_at") && MappedTable.hasTimeZone(column);
+    }
+
+    /** The {@code created_at} of a reinserted row. Sealed and detached partitions accept none, so their rows get the current time. */
+    String newCreatedAt() {
+        if (outbox.timeColumn().filter(EventTable::isCreatedAt).isEmpty()) {
+            return "NULL";
+        }
+        return detached
+                ? "now()"
+                : "CASE WHEN tableoid IN (SELECT conrelid FROM pg_constraint WHERE conname = 'outbox_sealed') THEN now() ELSE created_at END";
+    }
+
+    /**
+     * An expression for each preserved column, by name.
+     *
+     * @throws SQLException if a required column has no value, or a column may have been renamed, which the catalog does not record
+     */
+    Map<String, String> values(Connection connection) throws SQLException {
+        List<String> own = detached
+                ? new CatalogReader(connection)
+                        .columns(Sql.number(connection, "SELECT " + Sql.literal(name) + "::regclass::oid")).stream()
+                                .map(Column::name)
+                                .toList()
+                : List.copyOf(outbox.columns().keySet());
+        List<String> surplus = own.stream()
+                .filter(column -> !outbox.columns().containsKey(column))
+                .toList();
+        Map<String, String> values = new LinkedHashMap<>();
+        for (Column column : preserved(outbox)) {
+            values.put(
+                    column.name(),
+                    own.contains(column.name())
+                            ? TableId.quote(column.name())
+                            : added(connection, column.name(), surplus));
+        }
+        return values;
+    }
+
+    private String added(Connection connection, String column, List<String> surplus) throws SQLException {
+        if (!surplus.isEmpty()) {
+            throw new SQLException(
+                    ("Detached partition %1$s holds events to replay, but has column %2$s where the outbox has %3$s."
+                                    + " Make them match (ALTER TABLE %1$s RENAME COLUMN, or DROP COLUMN) and retry.")
+                            .formatted(name, String.join(", ", surplus), column));
+        }
+        return Sql.texts(connection, DEFAULT, outbox.id().sql(), column).stream()
+                .findFirst()
+                .orElseThrow(() -> new SQLException(
+                        ("Detached partition %1$s holds events to replay, but lacks the outbox's NOT NULL column %2$s."
+                                        + " Add it (ALTER TABLE %1$s ADD COLUMN ... DEFAULT ...) and retry.")
+                                .formatted(name, column)));
+    }
+}

@@ -1,0 +1,63 @@
+package io.outboxcdc.operations.replay;
+
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.operations.table.MappedTable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a replay would do: a pure function of the request, the tables and the slots.
+ *
+ * @param blockers why it must not run
+ * @param events the selected rows that lack the marker; counted only if there is no blocker
+ * @param rate the maximum events per second
+ */
+public record ReplayPlan(List<String> blockers, long events, int rate) {
+
+    private static final int MAX_BATCH = 5_000;
+
+    static ReplayPlan of(ReplaySelection selection, int rate, List<MappedTable> tables, List<String> lostSlots) {
+        List<String> blockers = new ArrayList<>();
+        for (MappedTable table : tables) {
+            if (!ReplayMarker.fits(table)) {
+                blockers.add("Table " + table.name()
+                        + " has no JSON or text headers column for the replay marker. Add one, and name it in OutboxRouter's "
+                        + ColumnRole.HEADERS.option() + ".");
+            }
+            if (selection.needsTime() && table.time().isEmpty()) {
+                blockers.add(
+                        "Table " + table.name()
+                                + " has no created_at or table.field.event.timestamp column. Select by id or aggregate instead.");
+            }
+        }
+        if (!lostSlots.isEmpty()) {
+            blockers.add(undeliverable("replay", lostSlots));
+        }
+        return new ReplayPlan(List.copyOf(blockers), 0, rate);
+    }
+
+    /** Why an operation that reinserts rows is refused. */
+    public static String undeliverable(String operation, List<String> lostSlots) {
+        return "Slot " + String.join(", ", lostSlots) + " is lost or missing, so a " + operation
+                + " would not be delivered. Check --connector, or run outboxctl slot recover.";
+    }
+
+    ReplayPlan withEvents(long count) {
+        return new ReplayPlan(blockers, count, rate);
+    }
+
+    int batchSize() {
+        return Math.min(rate, MAX_BATCH);
+    }
+
+    long batches() {
+        return (events + batchSize() - 1) / batchSize();
+    }
+
+    /** From the start of one batch to the start of the next. */
+    Duration interval() {
+        return Duration.ofSeconds(batchSize()).dividedBy(rate);
+    }
+}

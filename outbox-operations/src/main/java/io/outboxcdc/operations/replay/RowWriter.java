@@ -1,0 +1,121 @@
+package io.outboxcdc.operations.replay;
+
+import io.outboxcdc.admin.catalog.CatalogTable.Column;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.table.MappedTable;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Inserts the rows of a {@link ReplayQueue} into one outbox.
+ *
+ * @param target the outbox's number in the queue
+ * @param queue the queue's table
+ */
+record RowWriter(MappedTable outbox, int target, String queue) {
+    /** Constraints may have become stricter. All rows are tried at once, and one by one only if that fails. */
+    private static final String TRY = """
+            DECLARE
+                event record;
+            BEGIN
+                %1$s FROM %5$s AS queued, %2$s WHERE queued.target = %3$s;
+            EXCEPTION WHEN check_violation OR not_null_violation THEN
+                FOR event IN SELECT ctid AS at, * FROM %5$s WHERE target = %3$s LOOP
+                    BEGIN
+                        %4$s;
+                    EXCEPTION WHEN check_violation OR not_null_violation THEN
+                        UPDATE %5$s SET refusal = SQLERRM WHERE ctid = event.at;
+                    END;
+                END LOOP;
+            END""";
+
+    /** One statement per event, so that command numbers record the order among equal times. */
+    private static final String WRITE = """
+            DECLARE
+                event record;
+            BEGIN
+                FOR event IN SELECT * FROM %s ORDER BY %s LOOP
+                    CASE event.target %s END CASE;
+                    IF NOT FOUND THEN
+                        RAISE EXCEPTION 'a trigger or rule skipped the insertion of event %%', event.id;
+                    END IF;
+                END LOOP;
+            END""";
+
+    private static final String FOREIGN_KEYS =
+            "SELECT format('%I on %s', conname, conrelid::regclass) FROM pg_constraint"
+                    + " WHERE confrelid = ?::regclass AND NOT (confdeltype = 'a' AND condeferred)";
+
+    static void write(Connection connection, String queue, List<RowWriter> writers) throws SQLException {
+        String cases = writers.stream()
+                .map(writer -> "WHEN " + writer.target + " THEN "
+                        + writer.insertEvent(writer.outbox.id().sql()) + ";")
+                .collect(Collectors.joining(" "));
+        Sql.execute(connection, "DO " + Sql.literal(WRITE.formatted(queue, RowOrder.COLUMNS, cases)));
+    }
+
+    /** Checks that rows can be moved. */
+    void prepare(Connection connection) throws SQLException {
+        String table = outbox.id().sql();
+        List<String> keys = Sql.texts(connection, FOREIGN_KEYS, table);
+        if (!keys.isEmpty()) {
+            throw new SQLException(
+                    "A replay deletes and reinserts rows of " + outbox.name() + ", which would trigger foreign key "
+                            + String.join(", ", keys) + ". Drop it, or make it NO ACTION and INITIALLY DEFERRED.");
+        }
+        // Fails now, before anything has changed, if a privilege or the replica identity is missing.
+        Sql.execute(connection, "EXPLAIN DELETE FROM " + table);
+        Sql.execute(
+                connection,
+                "CREATE TEMPORARY TABLE shape_%s ON COMMIT DROP AS SELECT %s FROM %s WITH NO DATA"
+                        .formatted(target, names(), table));
+        Sql.execute(
+                connection,
+                "EXPLAIN " + insert(table, "queued") + " FROM " + queue + " AS queued, " + fields("queued"));
+        Sql.execute(
+                connection,
+                ("CREATE TEMPORARY TABLE %s (LIKE %s INCLUDING CONSTRAINTS INCLUDING DEFAULTS"
+                                + " INCLUDING IDENTITY INCLUDING GENERATED) ON COMMIT DROP")
+                        .formatted(trial(), table));
+    }
+
+    /** Marks the queued rows that the outbox would reject. */
+    void markRejected(Connection connection) throws SQLException {
+        Sql.execute(
+                connection,
+                "DO "
+                        + Sql.literal(TRY.formatted(
+                                insert(trial(), "queued"), fields("queued"), target, insertEvent(trial()), queue)));
+        Sql.execute(connection, "TRUNCATE " + trial());
+    }
+
+    private String trial() {
+        return "pg_temp.trial_" + target;
+    }
+
+    private String insertEvent(String table) {
+        return insert(table, "event") + " FROM " + fields("event");
+    }
+
+    private String insert(String table, String row) {
+        String values = EventTable.preserved(outbox).stream()
+                .map(column -> (EventTable.isCreatedAt(column) ? row : "fields") + "." + TableId.quote(column.name()))
+                .collect(Collectors.joining(", "));
+        return "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT %s".formatted(table, names(), values);
+    }
+
+    private String fields(String row) {
+        return "CAST(%s.data AS pg_temp.shape_%s) AS fields".formatted(row, target);
+    }
+
+    private String names() {
+        return EventTable.preserved(outbox).stream()
+                .map(Column::name)
+                .map(TableId::quote)
+                .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,67 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.catalog.ShardPublication;
+import io.outboxcdc.admin.catalog.ShardReader;
+import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.table.MappedTable;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Selects the rows that a slot has not delivered.
+ *
+ * @param since the earliest write or commit time of a row
+ * @param oldestOpen the oldest transaction that was open when the old slot was read; its events and later ones are always selected
+ * @param removed empty to replay the records that Kafka has removed too
+ */
+record MissingEvents(
+        Connection connection,
+        String slot,
+        List<MappedTable> tables,
+        Instant since,
+        long oldestOpen,
+        Optional<RemovedRecords> removed) {
+    /** A transaction id that seems to be in the future is two billion transactions old. */
+    private static final String OR_OPEN_SINCE =
+            " OR age(event.xmin) >= 0 AND pg_current_xact_id()::text::bigint - age(event.xmin) >= ";
+
+    void selectCandidates(ReplayQueue queue) throws SQLException {
+        requireOwnRows();
+        PublishedIdTable.createIfAbsent(connection);
+        // The row of another shard would be delivered twice.
+        queue.select(
+                order -> Shard.of(slot).filter() + " AND (" + order.since(since) + OR_OPEN_SINCE + oldestOpen + ")");
+        queue.analyze();
+    }
+
+    RemovedRecords.Counts removeDelivered(ReplayQueue queue) throws SQLException {
+        queue.removeDiscarded();
+        RemovedRecords.Counts counts =
+                removed.isPresent() ? removed.get().leaveOut(connection, queue) : RemovedRecords.Counts.NONE;
+        PublishedIdTable.removeDelivered(queue);
+        return counts;
+    }
+
+    /** The replayed rows must reach this slot, and no other shard. */
+    private void requireOwnRows() throws SQLException {
+        Shard shard = Shard.of(slot);
+        List<ShardPublication> all = new ShardReader(connection).publications(slot);
+        boolean delivers = all.stream()
+                .anyMatch(found -> found.shard().equals(shard)
+                        && found.phase() == ShardPublication.Phase.OPEN
+                        && tables.stream()
+                                .allMatch(table -> found.filter(table.id())
+                                        .map(shard.filter()::equals)
+                                        .orElse(true)));
+        if (!all.isEmpty() && !delivers) {
+            throw new SQLException(
+                    "publication " + slot
+                            + " would not deliver a replay: it is not a current shard, or has the wrong row filter. Run outboxctl doctor.");
+        }
+    }
+}

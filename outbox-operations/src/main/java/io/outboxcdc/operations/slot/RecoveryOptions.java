@@ -1,0 +1,27 @@
+package io.outboxcdc.operations.slot;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The operator's choices for a recovery.
+ *
+ * @param removed what to do with rows whose records Kafka may have removed; empty to refuse where that is uncertain
+ * @param unattended whether a service decides, rather than an operator
+ */
+public record RecoveryOptions(
+        Optional<Instant> since,
+        boolean acceptLoss,
+        Optional<Removed> removed,
+        Duration maxWritePause,
+        boolean unattended) {
+    public enum Removed {
+        REPLAY,
+        SKIP
+    }
+
+    Instant start() {
+        return since.orElse(Instant.parse("0001-01-01T00:00:00Z"));
+    }
+}

@@ -1,0 +1,131 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
+import io.outboxcdc.operations.slot.RecoveryFacts.OffsetStatus;
+import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a recovery would do: a pure function of the facts and the options. Facts that are expensive to read are added in steps.
+ *
+ * @param blockers problems that no option overrides
+ * @param losses ways in which events may be lost
+ */
+public record RecoveryPlan(
+        Action action,
+        RecoveryOptions options,
+        List<String> blockers,
+        List<String> losses,
+        Optional<SlotReplay.Rehearsal> rehearsal) {
+    public enum Action {
+        NONE,
+        RESUME,
+        RESTART,
+        /** Replays through the existing slot. */
+        REPLAY,
+        /** Creates a slot, and replays through it. */
+        RECREATE;
+
+        boolean replays() {
+            return this == REPLAY || this == RECREATE;
+        }
+    }
+
+    static RecoveryPlan of(RecoveryFacts facts, RecoveryOptions options) {
+        Action action = action(facts);
+        Optional<String> blocker = options.unattended() ? needsOperator(facts, action) : wrongServer(facts);
+        List<String> losses = new ArrayList<>();
+        if (facts.slot() == SlotStatus.UNDECODABLE) {
+            losses.add("the server cannot decode the slot, so it is dropped with the events that only it holds");
+        }
+        options.since()
+                .filter(time -> action.replays())
+                .ifPresent(time -> losses.add("events written before " + time + " are not replayed"));
+        return new RecoveryPlan(action, options, blocker.stream().toList(), List.copyOf(losses), Optional.empty());
+    }
+
+    RecoveryPlan withRisks(List<String> moreBlockers, List<String> moreLosses) {
+        return new RecoveryPlan(action, options, concat(blockers, moreBlockers), concat(losses, moreLosses), rehearsal);
+    }
+
+    RecoveryPlan withRehearsal(SlotReplay.Rehearsal result) {
+        List<String> rejected = result.refused().isEmpty()
+                ? List.of()
+                : List.of("the outbox rejects " + result.refused().size() + " events");
+        return new RecoveryPlan(action, options, blockers, concat(losses, rejected), Optional.of(result));
+    }
+
+    public String summary() {
+        return switch (action) {
+            case NONE -> "Nothing to recover: the connector is reading the slot, and no event is known to be lost.";
+            case RESUME -> "The slot is intact. Only the connector needs to be resumed.";
+            case RESTART -> "The slot is intact. Only the connector needs to be restarted.";
+            case REPLAY -> "The slot is usable and will be kept, but it may have skipped events.";
+            case RECREATE -> "The slot is missing or unusable and will be recreated.";
+        };
+    }
+
+    /** Why the plan must not be applied with these options; empty if it may. */
+    public List<String> refusals() {
+        List<String> refusals = new ArrayList<>(blockers);
+        if (!losses.isEmpty() && (options.unattended() || !options.acceptLoss())) {
+            refusals.add(String.join("; ", losses) + ". To proceed, pass --accept-loss"
+                    + (options.unattended() ? " instead of --watch." : "."));
+        }
+        long uncertain = rehearsal.map(each -> each.removed().uncertain()).orElse(0L);
+        if (uncertain > 0 && options.removed().isEmpty()) {
+            refusals.add(
+                    uncertain + " rows may have been delivered, and then compacted, expired or hidden by ACLs."
+                            + " Pass --removed-records=replay to risk duplicates, or --removed-records=skip to risk their loss.");
+        }
+        return refusals;
+    }
+
+    private static Action action(RecoveryFacts facts) {
+        if (facts.slot() == SlotStatus.GONE || facts.slot() == SlotStatus.UNDECODABLE) {
+            return Action.RECREATE;
+        }
+        if (facts.replayPending() || facts.offset() != OffsetStatus.COVERED) {
+            return Action.REPLAY;
+        }
+        return switch (facts.connector()) {
+            case RUNNING -> facts.slot() == SlotStatus.ACTIVE ? Action.NONE : Action.RESTART;
+            case FAILED -> Action.RESTART;
+            case STOPPED, INTERRUPTED -> Action.RESUME;
+        };
+    }
+
+    private static Optional<String> wrongServer(RecoveryFacts facts) {
+        boolean foreign = facts.offset() == OffsetStatus.OTHER_HISTORY || facts.offset() == OffsetStatus.OTHER_SYSTEM;
+        return foreign && facts.connector() == ConnectorStatus.RUNNING && facts.slot() != SlotStatus.ACTIVE
+                ? Optional.of(
+                        "the connector is running with an offset that is not from this server, so it may be reading another one."
+                                + " Check --jdbc-url. If this is the right server, stop the connector and rerun the command.")
+                : Optional.empty();
+    }
+
+    private static Optional<String> needsOperator(RecoveryFacts facts, Action action) {
+        if (facts.connector() == ConnectorStatus.STOPPED) {
+            return Optional.of("an operator has stopped or paused the connector. Resume it to allow a recovery.");
+        }
+        if (facts.connector() == ConnectorStatus.RUNNING && facts.slot() != SlotStatus.ACTIVE) {
+            return Optional.of(
+                    "the task has not failed, and is not reading this server's slot. It may be starting, or reading another server.");
+        }
+        if (facts.offset() == OffsetStatus.OTHER_SYSTEM) {
+            return Optional.of(
+                    "the offset is from a server with another system identifier. Check --jdbc-url, then recover without --watch.");
+        }
+        return action == Action.RESTART
+                ? Optional.of("the slot is intact, and the task failed for another reason: " + facts.failure())
+                : Optional.empty();
+    }
+
+    private static List<String> concat(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+}

@@ -1,0 +1,148 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.client.ledger.Tally;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
+import io.outboxcdc.operations.slot.RecoveryFacts.OffsetStatus;
+import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.FindingSink;
+import io.outboxcdc.operations.verify.PublishedIds;
+import io.outboxcdc.operations.verify.TopicCleanup;
+import io.outboxcdc.operations.verify.Verification;
+import io.outboxcdc.operations.verify.VerifyResult;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads the facts for a {@link RecoveryPlan} from the database, Connect and Kafka. Changes nothing. */
+public record RecoveryPlanner(
+        Connection connection, RecoveryTarget target, RecoveryOptions options, ProgressLog progress) {
+    /**
+     * A plan with what it is based on.
+     *
+     * @param topics the event topics that were read
+     * @param redelivery the rehearsed replay, which is valid in the planner's database session
+     */
+    public record Planned(
+            SlotContext situation,
+            RecoveryFacts facts,
+            RecoveryPlan plan,
+            List<String> topics,
+            Optional<SlotReplay> redelivery) {}
+
+    /** {@code stoppedByRecovery} says whether a stopped connector is the work of an unattended recovery. */
+    public Planned plan(boolean stoppedByRecovery) throws SQLException, InterruptedException {
+        return plan(stoppedByRecovery, false);
+    }
+
+    /** Plans the replay again once the connector has stopped, because it may have delivered more until then. */
+    Planned replan() throws SQLException, InterruptedException {
+        return plan(true, true);
+    }
+
+    public VerifyResult verify(FindingSink findings) throws InterruptedException {
+        return new Verification(target.scope(), progress, findings).run();
+    }
+
+    private Planned plan(boolean stoppedByRecovery, boolean mustReplay) throws SQLException, InterruptedException {
+        SlotConnector connector = target.connector();
+        SlotConnector.Status status = connector.status();
+        SlotContext.Reader reader = connector.read();
+        SlotContext found = target.database(connection).read(Optional.of(reader));
+        ConnectorStatus state =
+                stoppedByRecovery && reader.state().equals("STOPPED") ? ConnectorStatus.INTERRUPTED : status.state();
+        RecoveryFacts facts = RecoveryFacts.of(found, state, status.failure(), connector.offsetSystem());
+        List<String> blockers = new ArrayList<>(SlotPreconditions.beforeRecovery(target.slot(), found));
+        boolean looksHealthy =
+                blockers.isEmpty() && RecoveryPlan.of(facts, options).action() == RecoveryPlan.Action.NONE;
+        if (mustReplay || (looksHealthy && !options.unattended() && kafkaLacksEvents())) {
+            facts = facts.withReplayPending();
+        }
+        if (blockers.isEmpty() && isUndecodable(found, facts)) {
+            facts = facts.withSlot(SlotStatus.UNDECODABLE);
+        }
+        RecoveryPlan plan = RecoveryPlan.of(facts, options).withRisks(blockers, List.of());
+        return plan.action().replays() && plan.blockers().isEmpty()
+                ? planReplay(found, facts)
+                : new Planned(found, facts, plan, List.of(), Optional.empty());
+    }
+
+    /** Decoding takes the slot, so it is left to a task that may be starting. */
+    private boolean isUndecodable(SlotContext found, RecoveryFacts facts) throws SQLException {
+        return facts.slot() == SlotStatus.IDLE
+                && facts.connector() != ConnectorStatus.RUNNING
+                && RecoveryPlan.of(facts, options).blockers().isEmpty()
+                && RecoveryRisks.unavailableStandbys(connection, target.slot()).isEmpty()
+                && new LossEstimator(connection, target.slot()).isUndecodable(found);
+    }
+
+    private Planned planReplay(SlotContext found, RecoveryFacts facts) throws SQLException, InterruptedException {
+        OutboxTables tables = target.scope().tables();
+        RecoveryRisks risks = new RecoveryRisks(connection, tables.pipeline());
+        List<String> blockers = risks.blockers(target.slot());
+        RecoveryPlan plan = RecoveryPlan.of(facts, options)
+                .withRisks(blockers, risks.possibleLosses(target.slot(), tables.selected(connection)));
+        if (!(options.unattended() ? plan.refusals() : plan.blockers()).isEmpty()) {
+            return new Planned(found, facts, plan, List.of(), Optional.empty());
+        }
+        SlotReplay redelivery =
+                new SlotReplay(connection, target.slot(), found.server().oldestOpen(), tables, options.maxWritePause());
+        PublishedIds arrivals = new PublishedIds(
+                target.scope().client(),
+                tables.narrow(connection, target.scope().topics()),
+                progress);
+        List<String> topics = redelivery.leaveOut(arrivals, options.start());
+        if (!options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
+            Optional<Instant> offsetTime = found.reader()
+                    .flatMap(SlotContext.Reader::offset)
+                    .filter(offset ->
+                            offset.committed().isPresent() && offset.processed().isPresent())
+                    .flatMap(StoredOffset::time);
+            // After a restore from a dump, the commit timestamps are those of the restore.
+            boolean contiguous = facts.offset() == OffsetStatus.GAP || facts.offset() == OffsetStatus.OTHER_HISTORY;
+            redelivery.leaveOut(new RemovedRecords(
+                    cleanupByType(arrivals),
+                    offsetTime,
+                    contiguous,
+                    options.removed().isPresent()));
+        }
+        return new Planned(
+                found,
+                facts,
+                plan.withRehearsal(redelivery.rehearse(options.start())),
+                topics,
+                Optional.of(redelivery));
+    }
+
+    private Map<String, TopicCleanup> cleanupByType(PublishedIds arrivals) throws SQLException, InterruptedException {
+        Map<String, Set<String>> routes = target.scope().tables().topicsByType(connection);
+        Map<String, TopicCleanup> byTopic =
+                arrivals.cleanup(routes.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
+        Map<String, TopicCleanup> byType = new HashMap<>();
+        routes.forEach((type, topics) -> topics.forEach(
+                topic -> byType.merge(type, byTopic.getOrDefault(topic, TopicCleanup.NONE), TopicCleanup::or)));
+        return byType;
+    }
+
+    private boolean kafkaLacksEvents() throws InterruptedException {
+        Tally tally = verify((finding, id, place) -> {}).tally();
+        if (tally.count(Kind.LOST) == 0 && tally.count(Kind.ON_THE_WAY) > 0) {
+            throw new OperationException("Cannot tell yet whether " + tally.count(Kind.ON_THE_WAY)
+                    + " events are pending or lost: slot " + target.slot()
+                    + " has not confirmed them. Retry with a longer --wait. Nothing was changed.");
+        }
+        return tally.count(Kind.LOST) > 0;
+    }
+}

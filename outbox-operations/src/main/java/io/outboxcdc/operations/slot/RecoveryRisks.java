@@ -1,0 +1,91 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.check.Checks;
+import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.table.MappedTable;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** What keeps a recovery from working, and what it may be unable to restore. */
+record RecoveryRisks(Connection connection, Pipeline pipeline) {
+    /** The replay would be misdirected, duplicated or early. A gap in another shard does not affect it. */
+    private static final Set<String> SHARD_BLOCKERS =
+            Set.of("SHARD_NAMES", "SHARD_OVERLAP", "SHARD_COUNT", Checks.CUTOVER_PENDING);
+
+    private static final String DELETERS = """
+            SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END FROM pg_class, aclexplode(relacl)
+            WHERE oid = ?::regclass AND privilege_type IN ('DELETE', 'TRUNCATE') AND grantee <> relowner""";
+
+    /** A recreated slot is a failover slot, unless the old one was not. */
+    private static final String UNAVAILABLE_STANDBYS = """
+            SELECT name FROM regexp_split_to_table(lower(current_setting('synchronized_standby_slots', true)), '[[:space:],"]+') AS name
+            WHERE name <> '' AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = name AND active)
+                AND NOT EXISTS (SELECT FROM pg_replication_slots s WHERE slot_name = ? AND to_jsonb(s) ->> 'failover' = 'false')""";
+
+    /** Reading or advancing a failover slot waits for these standbys indefinitely. */
+    static List<String> unavailableStandbys(Connection connection, String slot) throws SQLException {
+        return Sql.texts(connection, UNAVAILABLE_STANDBYS, slot).stream()
+                .map(standby -> "synchronized_standby_slots names " + standby
+                        + ", which no standby is reading, so the slot could deliver nothing."
+                        + " Start that standby, or remove it from the setting and reload.")
+                .toList();
+    }
+
+    /** A replay that is not published would release the rows to retention without delivering them. */
+    List<String> blockers(String slot) throws SQLException {
+        Catalog catalog = new CatalogReader(connection).read(pipeline);
+        boolean inserts = catalog.publication()
+                .filter(found -> found.operations().contains("insert"))
+                .isPresent();
+        boolean viaRoot =
+                catalog.publication().filter(Catalog.Publication::viaRoot).isPresent();
+        List<String> blockers = new ArrayList<>(unavailableStandbys(connection, slot));
+        for (CatalogTable table : catalog.tables()) {
+            boolean routed = viaRoot || table.leaves().stream().allMatch(leaf -> pipeline.isOutbox(leaf.id()));
+            boolean logged = table.leaves().stream().allMatch(CatalogTable.Relation::logged);
+            if (!inserts
+                    || !table.published()
+                    || !routed
+                    || !logged
+                    || (table.rowFilter().isPresent() && catalog.shards().isEmpty())) {
+                blockers.add("publication " + pipeline.publication().orElse("") + " does not deliver all inserts of "
+                        + table.id() + ". Fix that first; outboxctl deploy names the statement.");
+            }
+        }
+        Checks.run(pipeline, Facts.none("").with(catalog)).stream()
+                .filter(found -> found.blocksDeployment() && SHARD_BLOCKERS.contains(found.code()))
+                .forEach(found -> blockers.add(found.toString()));
+        if (pipeline.takesSnapshot()) {
+            blockers.add(SlotPreconditions.SNAPSHOT);
+        }
+        return blockers;
+    }
+
+    /** Why the tables may lack an undelivered event; empty if only our retention deletes rows, which waits for the slot. */
+    List<String> possibleLosses(String slot, List<MappedTable> tables) throws SQLException {
+        List<String> losses = new ArrayList<>();
+        if (pipeline.routers().stream()
+                .anyMatch(router -> router.messagePrefix().isPresent())) {
+            losses.add("events written as logical decoding messages exist only in the WAL");
+        }
+        for (MappedTable table : tables) {
+            List<String> deleters = Sql.texts(connection, DELETERS, table.id().sql());
+            if (SlotRegistry.of(connection, slot, List.of(table.id())).read().isEmpty()) {
+                losses.add("no slot registration protects the rows of " + table.id()
+                        + ", so undelivered ones may have been deleted");
+            } else if (!deleters.isEmpty()) {
+                losses.add("role " + deleters.get(0) + " can delete undelivered rows of " + table.id());
+            }
+        }
+        return losses;
+    }
+}

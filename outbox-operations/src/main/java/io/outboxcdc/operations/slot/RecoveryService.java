@@ -1,0 +1,71 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
+import io.outboxcdc.operations.slot.SlotWatcher.State;
+import io.outboxcdc.operations.slot.SlotWatcher.Update;
+
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Watches a connector or all its shards, one after the other, and outlasts any failure. Reports only changes. Not thread-safe. */
+public final class RecoveryService {
+    private final SlotConnector pipeline;
+    private final Function<String, RecoveryTarget> targets;
+    private final Function<Consumer<Update>, SlotWatcher> newWatcher;
+    private final BiConsumer<String, Update> listener;
+    private final Map<String, SlotWatcher> watchers = new HashMap<>();
+    private final Map<String, Update> reported = new HashMap<>();
+
+    /** {@code targets} and {@code listener} take a connector's name. */
+    public RecoveryService(
+            SlotConnector pipeline,
+            Function<String, RecoveryTarget> targets,
+            Function<Consumer<Update>, SlotWatcher> newWatcher,
+            BiConsumer<String, Update> listener) {
+        this.pipeline = pipeline;
+        this.targets = targets;
+        this.newWatcher = newWatcher;
+        this.listener = listener;
+    }
+
+    public void checkAll() throws InterruptedException {
+        for (String name : connectors()) {
+            try {
+                watchers.computeIfAbsent(name, key -> newWatcher.apply(update -> report(name, update)))
+                        .check(targets.apply(name));
+            } catch (SQLException e) {
+                report(name, new Update(State.RETRYING, "Database: " + SqlErrors.firstLine(e)));
+            } catch (RuntimeException e) {
+                report(name, new Update(State.RETRYING, Objects.requireNonNullElse(e.getMessage(), e.toString())));
+            }
+        }
+    }
+
+    /** Listed every time, because resharding replaces them. */
+    private List<String> connectors() {
+        try {
+            List<String> names = pipeline.client().withShards(pipeline.name());
+            // Checking a connector that does not exist reports that.
+            List<String> checked = names.isEmpty() ? List.of(pipeline.name()) : names;
+            reported.keySet().retainAll(checked);
+            return checked;
+        } catch (ConnectRestException e) {
+            reported.keySet().retainAll(List.of(pipeline.name()));
+            report(pipeline.name(), new Update(State.RETRYING, String.valueOf(e.getMessage())));
+            return List.of();
+        }
+    }
+
+    private void report(String connector, Update update) {
+        if (!update.equals(reported.put(connector, update))) {
+            listener.accept(connector, update);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.operations.replay.ReplayQueue;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The transaction that replays events while writers continue. It reinserts the backlog, then catches up with what was committed
+ * meanwhile, and locks writers out only for the last round. A slot delivers a transaction at its commit, so once the slot is
+ * advanced past the originals it delivers every event once and in order.
+ */
+final class ReplayTransaction {
+    private static final int LOCK_ATTEMPTS = 12;
+    private static final int MAX_ROUNDS = 20;
+    private static final Duration SHORT_ROUND = Duration.ofMillis(200);
+
+    private static final String AGGREGATE = "hashtextextended(ROW(aggregate_type, aggregate_id)::text, 0)";
+
+    private static final String RECORD_AGGREGATES = """
+            INSERT INTO replayed SELECT %s, max(created_at) FILTER (WHERE created_at <= statement_timestamp()) FROM %s GROUP BY 1
+            ON CONFLICT (aggregate) DO UPDATE SET latest = greatest(replayed.latest, excluded.latest)""";
+
+    private static final String OF_AGGREGATE = "(SELECT latest FROM replayed WHERE aggregate = " + AGGREGATE + ")";
+
+    private final Connection connection;
+    private final MissingEvents missing;
+    private final ReplayQueue queue;
+    private final SlotContents held;
+    private final SlotStream stream;
+    private final WritePause pause;
+    private final Consumer<String> progress;
+    private boolean keepsPosition;
+    private long events;
+    private long duplicates;
+
+    ReplayTransaction(
+            Connection connection,
+            MissingEvents missing,
+            SlotContents held,
+            SlotStream stream,
+            WritePause pause,
+            Consumer<String> progress)
+            throws SQLException {
+        this.connection = connection;
+        this.missing = missing;
+        this.queue = new ReplayQueue(connection, missing.tables());
+        this.held = held;
+        this.stream = stream;
+        this.pause = pause;
+        this.progress = progress;
+        Sql.execute(
+                connection,
+                "CREATE TEMPORARY TABLE replayed (aggregate bigint PRIMARY KEY, latest timestamptz) ON COMMIT DROP");
+    }
+
+    /**
+     * Replays and returns with writers locked out. The caller commits.
+     *
+     * @param lockFirst whether reinserting rows beside writers could deadlock with them
+     */
+    SlotReplay.Result run(boolean lockFirst) throws SQLException {
+        for (int attempt = 1; !pause.tryLockAndRelease(); attempt++) {
+            lockFailed(attempt);
+        }
+        queueBacklog();
+        progress.accept("Reinserting " + queue.size() + " events.");
+        if (lockFirst) {
+            for (int attempt = 1; !pause.tryLock(); attempt++) {
+                lockFailed(attempt);
+            }
+            move();
+        } else {
+            move();
+            catchUp();
+            for (int attempt = 1; !pause.tryLock(); attempt++) {
+                lockFailed(attempt);
+                catchUp();
+            }
+        }
+        Lsn position = replayNewRows();
+        return new SlotReplay.Result(events, duplicates, keepsPosition ? Optional.empty() : Optional.of(position));
+    }
+
+    private void queueBacklog() throws SQLException {
+        missing.selectCandidates(queue);
+        // The tables were scanned at different times. Adding what the slot holds leaves no hole in the commit order.
+        held.readNext(stream);
+        queue.select(order -> held.condition(queue, order.table()));
+        keepsPosition = held.exceedsQueue(queue, true);
+        PublishedIdTable.accountForSlot(connection, queue, keepsPosition);
+        missing.removeDelivered(queue);
+        duplicates = PublishedIdTable.duplicates(queue);
+        long selected = queue.size();
+        if (queue.load(Optional.empty()).size() + queue.size() != selected) {
+            throw new SQLException(
+                    "another session updated or deleted rows that were selected for the replay. Pause that job.");
+        }
+    }
+
+    private void catchUp() throws SQLException {
+        long previous = Long.MAX_VALUE;
+        for (int round = 0; round < MAX_ROUNDS; round++) {
+            long start = System.nanoTime();
+            replayNewRows();
+            long took = System.nanoTime() - start;
+            if (took < SHORT_ROUND.toNanos() || took > previous) {
+                return;
+            }
+            previous = took;
+            progress.accept("Catching up with writers: " + events + " events so far.");
+        }
+    }
+
+    private Lsn replayNewRows() throws SQLException {
+        Lsn position = held.readNext(stream);
+        queue.select(order -> held.condition(queue, order.table()));
+        queue.load(Optional.empty());
+        keepsPosition |= held.exceedsQueue(queue, false);
+        if (keepsPosition) {
+            // The slot delivers the originals. Only aggregates with a replayed event need their newest event last.
+            queue.removeIf("NOT EXISTS " + OF_AGGREGATE);
+        }
+        // All rounds share one commit, so a later recovery orders their rows by created_at.
+        Sql.execute(
+                connection,
+                "UPDATE %2$s SET created_at = %1$s WHERE created_at < %1$s".formatted(OF_AGGREGATE, queue.table()));
+        move();
+        return position;
+    }
+
+    private void move() throws SQLException {
+        queue.move();
+        events += queue.size();
+        Sql.execute(connection, RECORD_AGGREGATES.formatted(AGGREGATE, queue.table()));
+        queue.clear();
+    }
+
+    private void lockFailed(int attempt) throws SQLException {
+        if (attempt == LOCK_ATTEMPTS) {
+            throw new SQLException(
+                    "a long transaction holds a lock on the outbox. End it, or raise --max-write-pause.");
+        }
+        progress.accept("Waiting for a transaction that holds a lock on the outbox.");
+        // Lets the queued writers through.
+        Sql.execute(connection, "SELECT pg_sleep(1)");
+    }
+}

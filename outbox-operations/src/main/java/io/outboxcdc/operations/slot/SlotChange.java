@@ -1,0 +1,167 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
+import io.outboxcdc.admin.internal.state.Gap;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.slot.SlotContext.Reader;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.PublishedIds;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Applies an operation to a slot while watching its connector, which an operator such as Strimzi can resume at any moment.
+ *
+ * @param connector reads the connector's current state
+ */
+public record SlotChange(
+        Connection connection,
+        DatabaseAddress address,
+        String slot,
+        OutboxTables tables,
+        Supplier<Optional<Reader>> connector) {
+    private static final Duration OPEN_TRANSACTIONS = Duration.ofMinutes(5);
+
+    /** What the operation would lose, and why it must not be applied, if there is a reason. */
+    public record Plan(SlotContext found, SlotOperation operation, Loss loss, List<String> blockers) {}
+
+    /**
+     * The replay that follows the recreation of a slot.
+     *
+     * @param topics the event topics that were read; empty if Kafka was not given
+     */
+    public record PlannedReplay(
+            SlotReplay replay, Instant since, SlotReplay.Rehearsal rehearsal, Optional<List<String>> topics) {}
+
+    /** The operation is a function, because the target of an advance defaults to the stored offset. */
+    public Plan plan(Optional<Reader> reader, Function<SlotContext, SlotOperation> request) throws SQLException {
+        SlotContext found = database().read(reader);
+        SlotOperation operation = request.apply(found);
+        Loss loss = new LossEstimator(connection, slot).of(found, operation);
+        return new Plan(found, operation, loss, SlotPreconditions.problems(slot, found, operation, loss));
+    }
+
+    /** A separate step, because it reads the outbox and all topics. */
+    public PlannedReplay planReplay(Plan plan, Instant since, Optional<PublishedIds> published, Duration maxWritePause)
+            throws SQLException, InterruptedException {
+        SlotReplay replay =
+                new SlotReplay(connection, slot, plan.found().server().oldestOpen(), tables, maxWritePause);
+        Optional<List<String>> topics =
+                published.isEmpty() ? Optional.empty() : Optional.of(replay.leaveOut(published.get(), since));
+        return new PlannedReplay(replay, since, replay.rehearse(since), topics);
+    }
+
+    public static void refuse(String slot, List<String> problems) {
+        if (!problems.isEmpty()) {
+            throw new OperationException("Slot " + slot + " is unchanged:\n  " + String.join("\n  ", problems));
+        }
+    }
+
+    static void awaitOpenTransactions(Connection connection, String slot, Consumer<String> progress)
+            throws SQLException, InterruptedException {
+        List<String> open = OpenTransactions.await(
+                connection,
+                OPEN_TRANSACTIONS,
+                names -> progress.accept("Waiting for open transactions to end: " + String.join(", ", names) + "."));
+        if (!open.isEmpty()) {
+            refuse(
+                    slot,
+                    List.of("a new slot must wait for transactions that have been open for over "
+                            + OPEN_TRANSACTIONS.toMinutes() + " minutes: " + String.join(", ", open)
+                            + ". End them and retry."));
+        }
+    }
+
+    /** Returns the slot's new state. */
+    public SlotContext apply(Plan plan, Optional<PlannedReplay> replay, Consumer<String> progress)
+            throws SQLException, InterruptedException {
+        if (plan.operation() instanceof SlotOperation.Recreate) {
+            awaitOpenTransactions(connection, slot, progress);
+        }
+        // Minutes may have passed since the plan.
+        SlotDatabase database = database();
+        SlotContext now = database.read(connector.get());
+        refuse(slot, SlotPreconditions.problems(slot, now, plan.operation(), plan.loss()));
+        database.log(plan.operation(), plan.found(), plan.loss());
+        if (replay.isEmpty()) {
+            database.perform(plan.operation(), now, plan.loss());
+            return database.read(now.reader());
+        }
+        progress.accept(
+                "Recreating the slot and replaying. If this is interrupted, keep the connector stopped and rerun the command.");
+        try {
+            String publication = plan.found().publication().orElseThrow();
+            database.perform(plan.operation(), now, plan.loss());
+            SlotReplay.Result result =
+                    replay.get().replay().perform(replay.get().since(), publication, address, progress);
+            database.register(publication);
+            progress.accept(result.summary());
+        } catch (SQLException e) {
+            throw incomplete(slot, e, connector);
+        }
+        checkOffset(database, progress);
+        return database.read(now.reader());
+    }
+
+    private SlotDatabase database() throws SQLException {
+        return new SlotDatabase(
+                connection,
+                slot,
+                tables.named().isEmpty()
+                        ? tables.routed(connection)
+                        : tables.selected(connection).stream()
+                                .map(MappedTable::id)
+                                .toList());
+    }
+
+    static OperationException incomplete(String slot, SQLException cause, Supplier<Optional<Reader>> connector) {
+        return new OperationException(
+                "The recovery of slot " + slot + " is incomplete: " + SqlErrors.firstLine(cause) + resumed(connector)
+                        + "\nThe events are still in the outbox. Keep the connector stopped and rerun the command.",
+                cause);
+    }
+
+    /** A connector that ran before the replay has an offset that the slot has passed. One that starts after it reads all of the replay. */
+    private void checkOffset(SlotDatabase database, Consumer<String> progress) throws SQLException {
+        // The slot is read first, because it never passes the offset of a running connector.
+        Optional<SlotContext.Slot> current = database.read(Optional.empty()).slot();
+        Optional<Reader> reader = connector.get();
+        if (reader.isPresent()
+                && Gap.between(
+                                current.flatMap(SlotContext.Slot::confirmed),
+                                reader.get().offset())
+                        .isPresent()) {
+            throw new OperationException(
+                    "Connector " + reader.get().name() + " ran during the recovery and stored a stale offset. "
+                            + SlotPreconditions.howToStop(reader.get()) + " Then rerun the command.");
+        }
+        reader.filter(each -> !each.isStopped())
+                .ifPresent(
+                        each -> progress.accept(
+                                "warning: connector " + each.name()
+                                        + " was resumed by something else. The replay is complete, and the connector will deliver it."));
+    }
+
+    private static String resumed(Supplier<Optional<Reader>> connector) {
+        try {
+            return connector
+                    .get()
+                    .filter(reader -> !reader.isStopped())
+                    .map(reader -> "\nConnector " + reader.name() + " was resumed during the recovery. "
+                            + SlotPreconditions.howToStop(reader))
+                    .orElse("");
+        } catch (OperationException unreachable) {
+            return "\nThe connector's state is unknown: " + unreachable.getMessage();
+        }
+    }
+}

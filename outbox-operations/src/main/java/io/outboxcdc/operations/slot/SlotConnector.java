@@ -1,0 +1,86 @@
+package io.outboxcdc.operations.slot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.read.ConnectReader;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The connector that reads a slot, in its Connect cluster. */
+public record SlotConnector(String name, URI url, ConnectClient client, Supplier<ConnectReader> newReader) {
+    /**
+     * The combined state of a connector and its task.
+     *
+     * @param failure the causes of a failure, or empty text
+     */
+    record Status(ConnectorStatus state, boolean taskRuns, String failure) {}
+
+    public Pipeline pipeline() {
+        return Pipeline.of(client.config(name).orElseThrow(this::missing));
+    }
+
+    /** Cheap, unlike reading the offset. */
+    Status status() {
+        JsonNode status = client.status(name).orElseThrow(this::missing);
+        if (Set.of("STOPPED", "PAUSED").contains(status.at("/connector/state").asText())) {
+            return new Status(ConnectorStatus.STOPPED, false, "");
+        }
+        if (status.findValuesAsText("state").contains("FAILED")) {
+            return new Status(
+                    ConnectorStatus.FAILED,
+                    false,
+                    status.findValuesAsText("trace").stream()
+                            .flatMap(trace -> TaskFailure.causes(trace).stream())
+                            .distinct()
+                            .collect(Collectors.joining("; ")));
+        }
+        return new Status(
+                ConnectorStatus.RUNNING, status.at("/tasks/0/state").asText().equals("RUNNING"), "");
+    }
+
+    /** The system identifier of the server that the offset is from, if the offset records it. */
+    Optional<String> offsetSystem() {
+        return client.offsets(name).findValuesAsText("outbox_system_id").stream()
+                .findFirst();
+    }
+
+    /** The connector's current state and offset. */
+    public SlotContext.Reader read() {
+        Reading<Map<String, ConnectorFacts>> reading = newReader.get().read();
+        ConnectorFacts found = reading.value()
+                .orElseThrow(() -> new OperationException(reading.reason().orElse("") + "."))
+                .get(name);
+        if (found == null) {
+            throw missing();
+        }
+        Optional<StoredOffset> offset = found.offset()
+                .value()
+                .orElseThrow(() -> new OperationException("Cannot read the offset of connector " + name + ": "
+                        + found.offset().reason().orElse("") + "."));
+        return SlotContext.Reader.of(found, offset);
+    }
+
+    private OperationException missing() {
+        List<String> shards = client.withShards(name);
+        if (!shards.isEmpty()) {
+            return new OperationException("Pipeline " + name + " has shards. Choose one with --connector: "
+                    + String.join(", ", shards) + ".");
+        }
+        return new OperationException("There is no connector " + name + " at " + url
+                + ". Check --connector. Connect keeps the offsets of"
+                + " a deleted connector; to inspect them, create it with \"initial_state\": \"STOPPED\".");
+    }
+}

@@ -1,0 +1,85 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A slot's rows in the {@code <outbox>_slot} tables, by which retention decides what it may delete.
+ *
+ * @param tables quoted names; outboxes that our scripts did not install have none
+ */
+public record SlotRegistry(Connection connection, String slot, List<String> tables) {
+    record Registration(String publication, Lsn at, boolean replayPending) {}
+
+    /** Registers the slot as {@code 50_grants.sql} does. */
+    private static final String REGISTER = """
+            INSERT INTO %s (slot_name, publication_name, registered_lsn)
+            SELECT slot_name, ?, confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = ?
+            ON CONFLICT (slot_name) DO UPDATE SET publication_name = excluded.publication_name,
+                registered_lsn = excluded.registered_lsn, registered_at = now(), owes_events = false,
+                counted_since = NULL, transactions = NULL, unread_lsn = NULL, publication_oid = NULL""";
+
+    private static final String MAY_NOTE_ADVANCE =
+            "SELECT has_column_privilege(attrelid, attnum, 'UPDATE') FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'unread_lsn'";
+
+    static SlotRegistry of(Connection connection, String slot, List<TableId> outboxes) throws SQLException {
+        List<String> tables = new ArrayList<>();
+        for (TableId outbox : outboxes) {
+            TableId table = Sql.related(outbox, "slot");
+            if (Sql.exists(connection, table, "registered_lsn")) {
+                tables.add(table.sql());
+            }
+        }
+        return new SlotRegistry(connection, slot, tables);
+    }
+
+    List<Registration> read() throws SQLException {
+        List<Registration> all = new ArrayList<>();
+        for (String table : tables) {
+            all.addAll(Sql.list(
+                    connection,
+                    "SELECT publication_name, registered_lsn::text, (to_jsonb(r) ->> 'owes_events')::boolean FROM "
+                            + table + " AS r WHERE slot_name = ?",
+                    row -> new Registration(row.getString(1), Lsn.parse(row.getString(2)), row.getBoolean(3)),
+                    slot));
+        }
+        return all;
+    }
+
+    boolean isWritable() throws SQLException {
+        for (String table : tables) {
+            if (!Sql.isTrue(connection, "SELECT has_table_privilege(?, 'UPDATE')", table)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Stops retention until the slot is registered again. */
+    void markReplayPending() throws SQLException {
+        for (String table : tables) {
+            Sql.execute(connection, "UPDATE " + table + " SET owes_events = true WHERE slot_name = ?", slot);
+        }
+    }
+
+    /** Without this, retention assumes that a slot which moved without a reader has skipped events. */
+    void noteAdvance() throws SQLException {
+        for (String table : tables) {
+            if (Sql.isTrue(connection, MAY_NOTE_ADVANCE, table)) {
+                Sql.execute(connection, "UPDATE " + table + " SET unread_lsn = NULL WHERE slot_name = ?", slot);
+            }
+        }
+    }
+
+    void register(String publication) throws SQLException {
+        for (String table : tables) {
+            Sql.execute(connection, REGISTER.formatted(table), publication, slot);
+        }
+    }
+}

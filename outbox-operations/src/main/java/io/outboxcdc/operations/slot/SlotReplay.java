@@ -1,0 +1,191 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.replay.SideEffects;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.PublishedIds;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Replays outbox events in their order through a slot that no connector is reading. The login needs REPLICATION and the privileges
+ * of the tables' owner. Not thread-safe.
+ */
+public final class SlotReplay {
+    private static final Duration CONTROL_TIMEOUT = Duration.ofSeconds(60);
+
+    /** The server takes a moment to notice that the stream has ended. */
+    private static final String ADVANCE = """
+            BEGIN
+                WHILE (SELECT active FROM pg_replication_slots WHERE slot_name = %1$s)
+                        AND clock_timestamp() < statement_timestamp() + interval '30 seconds' LOOP
+                    PERFORM pg_sleep(0.02);
+                END LOOP;
+                PERFORM pg_replication_slot_advance(%1$s, %2$s);
+            END""";
+
+    private final Connection connection;
+    private final String slot;
+    private final long oldestOpen;
+    private final List<MappedTable> tables;
+    private final Optional<Pipeline> pipeline;
+    private final Duration maxWritePause;
+    private Optional<RemovedRecords> removed = Optional.empty();
+
+    /**
+     * Uses a connection in auto-commit mode.
+     *
+     * @param oldestOpen the oldest transaction that was open when the old slot was read; its events and later ones are always selected
+     */
+    public SlotReplay(Connection connection, String slot, long oldestOpen, OutboxTables tables, Duration maxWritePause)
+            throws SQLException {
+        this.connection = connection;
+        this.slot = slot;
+        this.oldestOpen = oldestOpen;
+        this.tables = tables.selected(connection);
+        this.pipeline = tables.connector();
+        this.maxWritePause = maxWritePause;
+        RecoverySession.configure(connection);
+    }
+
+    /**
+     * What would be replayed.
+     *
+     * @param events their number, without the refused ones
+     * @param repeats how many of them Kafka already has
+     * @param byCommit whether the server's commit timestamps give the order
+     */
+    public record Rehearsal(
+            long events,
+            long repeats,
+            List<ReplayQueue.Refusal> refused,
+            boolean byCommit,
+            RemovedRecords.Counts removed,
+            SideEffects sideEffects) {}
+
+    /**
+     * What was replayed.
+     *
+     * @param advancedTo empty if the slot kept its position, because it holds changes that the tables lack
+     */
+    public record Result(long events, long repeats, Optional<Lsn> advancedTo) {
+
+        String summary() {
+            return "Replayed " + events() + " events."
+                    + (advancedTo().isPresent()
+                            ? ""
+                            : " The slot holds changes that the outbox lacks, so it keeps its position and delivers its contents before the replayed events.");
+        }
+    }
+
+    /** Reads what Kafka has received since then, and skips those events from now on. Returns the event topics that were read. */
+    public List<String> leaveOut(PublishedIds arrivals, Instant since) throws SQLException, InterruptedException {
+        return PublishedIdTable.load(connection, arrivals, since);
+    }
+
+    /** Also skips delivered events whose records Kafka no longer shows. */
+    public void leaveOut(RemovedRecords records) {
+        removed = Optional.of(records);
+    }
+
+    /** Finds out what {@link #perform} would replay, fails if it could not, and changes nothing. */
+    public Rehearsal rehearse(Instant since) throws SQLException {
+        SlotChange.refuse(slot, RecoveryRisks.unavailableStandbys(connection, slot));
+        connection.setAutoCommit(false);
+        try {
+            ReplayQueue queue = new ReplayQueue(connection, tables);
+            MissingEvents missing = missing(since);
+            missing.selectCandidates(queue);
+            RemovedRecords.Counts counts = missing.removeDelivered(queue);
+            List<ReplayQueue.Refusal> refused = queue.load(Optional.empty());
+            SideEffects effects = SideEffects.read(connection, tables);
+            effects.rehearse(connection, queue, maxWritePause);
+            return new Rehearsal(
+                    queue.size(),
+                    PublishedIdTable.duplicates(queue),
+                    refused,
+                    Sql.tracksCommitTimes(connection),
+                    counts,
+                    effects);
+        } finally {
+            endTransaction();
+        }
+    }
+
+    /**
+     * Replays the events in one transaction, then advances the slot past their originals. The caller registers the slot afterwards;
+     * until then the replay counts as pending, and repeating it duplicates nothing.
+     */
+    public Result perform(Instant since, String publication, DatabaseAddress address, Consumer<String> progress)
+            throws SQLException {
+        Duration timeout = Duration.ofMillis(connection.getNetworkTimeout());
+        Result result;
+        try (Connection control = RecoverySession.open(address, CONTROL_TIMEOUT);
+                SlotStream stream = SlotStream.open(address, control, slot, publication)) {
+            // A large backlog takes any time, and the watchdog notices a server that hangs.
+            RecoverySession.setTimeout(connection, Duration.ZERO);
+            connection.setAutoCommit(false);
+            result = replay(since, control, stream, progress);
+        } finally {
+            endTransaction();
+        }
+        RecoverySession.setTimeout(connection, timeout);
+        if (result.advancedTo().isPresent()) {
+            progress.accept("Advancing the slot to the replay.");
+            Sql.execute(
+                    connection,
+                    "DO "
+                            + Sql.literal(ADVANCE.formatted(
+                                    Sql.literal(slot),
+                                    Sql.literal(result.advancedTo().get().toString()))));
+        }
+        return result;
+    }
+
+    private Result replay(Instant since, Connection control, SlotStream stream, Consumer<String> progress)
+            throws SQLException {
+        List<String> referenced = SideEffects.read(connection, tables).referencedTables();
+        // In the order of a writer, which locks its aggregate first.
+        List<String> locks = Stream.concat(
+                        referenced.stream().map(table -> "LOCK TABLE " + table + " IN EXCLUSIVE MODE"),
+                        tables.stream().map(table -> "LOCK TABLE " + table.id().sql() + " IN SHARE ROW EXCLUSIVE MODE"))
+                .toList();
+        WritePause pause = WritePause.watch(connection, control, stream, locks, maxWritePause);
+        try (pause) {
+            // The replays of two shards would each wait for the other's table lock.
+            AdvisoryLock.SLOT_REPLAY.acquireForTransaction(connection);
+            SlotContents held = new SlotContents(connection, tables, pipeline);
+            Result result = new ReplayTransaction(connection, missing(since), held, stream, pause, progress)
+                    .run(!referenced.isEmpty());
+            stream.abort();
+            connection.commit();
+            return result;
+        } catch (SQLException e) {
+            throw pause.explain(e);
+        }
+    }
+
+    private MissingEvents missing(Instant since) {
+        return new MissingEvents(connection, slot, tables, since, oldestOpen, removed);
+    }
+
+    private void endTransaction() throws SQLException {
+        if (!connection.isClosed() && !connection.getAutoCommit()) {
+            connection.rollback();
+            connection.setAutoCommit(true);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Checks one connector, and recovers its slot if that is lossless. Each check reconnects, so it follows a failover. Not thread-safe. */
+public final class SlotWatcher {
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
+
+    /** For the statements that scan the outbox. */
+    private static final Duration PLAN_TIMEOUT = Duration.ofMinutes(15);
+
+    private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+
+    public enum State {
+        STREAMING,
+        WAITING,
+        RECOVERING,
+        RECOVERED,
+        RETRYING
+    }
+
+    public record Update(State state, String message) {}
+
+    /** The facts that are cheap to read. A plan reads all topics, so it is repeated with a backoff while these stay the same. */
+    private record Symptoms(ConnectorStatus connector, boolean usable, boolean active, boolean replayPending) {}
+
+    private final RecoveryOptions options;
+    private final Duration interval;
+    private final ProgressLog progress;
+    private final Consumer<Update> listener;
+    private Optional<Symptoms> planned = Optional.empty();
+    private Duration backoff;
+    private long nextPlan;
+
+    /** The server on which this process stopped the connector. A failover can lose the audit log's record of that. */
+    private Optional<String> stoppedOn = Optional.empty();
+
+    public SlotWatcher(RecoveryOptions options, Duration interval, ProgressLog progress, Consumer<Update> listener) {
+        this.options = options;
+        this.interval = interval;
+        this.progress = progress;
+        this.listener = listener;
+        this.backoff = interval;
+    }
+
+    void check(RecoveryTarget target) throws SQLException, InterruptedException {
+        try (Connection connection = RecoverySession.open(target.address(), CHECK_TIMEOUT)) {
+            SlotDatabase database = target.database(connection);
+            SlotConnector.Status status = target.connector().status();
+            SlotContext found = database.read(Optional.empty());
+            Symptoms symptoms = new Symptoms(
+                    status.state(),
+                    found.slot().filter(slot -> !slot.lost()).isPresent(),
+                    found.slot().flatMap(SlotContext.Slot::reader).isPresent(),
+                    found.server().owesEvents());
+            if (status.state() != ConnectorStatus.STOPPED) {
+                stoppedOn = Optional.empty();
+            }
+            if (found.server().standby()) {
+                report(State.WAITING, "The server is a standby. --jdbc-url must lead to the primary.");
+            } else if (!found.server().mayRegister()) {
+                report(
+                        State.WAITING,
+                        "This role could not recover the slot. Use a member of the outbox's owner role with REPLICATION.");
+            } else if (status.taskRuns()
+                    && symptoms.active()
+                    && !symptoms.replayPending()
+                    && !database.hasUnattendedStop()) {
+                planned = Optional.empty();
+                report(State.STREAMING, "The task is running, and slot " + target.slot() + " is being read.");
+            } else if (!planned.equals(Optional.of(symptoms)) || System.nanoTime() - nextPlan >= 0) {
+                attempt(connection, target, database, symptoms);
+            }
+        }
+    }
+
+    private void attempt(Connection connection, RecoveryTarget target, SlotDatabase database, Symptoms symptoms)
+            throws SQLException, InterruptedException {
+        if (!target.lock().tryAcquire(connection)) {
+            report(State.WAITING, "Another instance is checking or recovering slot " + target.slot() + ".");
+            return;
+        }
+        backoff = planned.equals(Optional.of(symptoms))
+                ? Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF))
+                : interval;
+        planned = Optional.of(symptoms);
+        try {
+            RecoverySession.setTimeout(connection, PLAN_TIMEOUT);
+            recover(new RecoveryPlanner(connection, target, options, progress), database);
+        } finally {
+            nextPlan = System.nanoTime() + backoff.toNanos();
+        }
+    }
+
+    private void recover(RecoveryPlanner planner, SlotDatabase database) throws SQLException, InterruptedException {
+        String server = Sql.text(planner.connection(), "SELECT pg_postmaster_start_time()");
+        if (planner.target().connector().status().state() != ConnectorStatus.STOPPED) {
+            // The next stop may be an operator's.
+            database.recordUnattendedStop(false);
+        }
+        boolean ownStop = database.hasUnattendedStop()
+                || stoppedOn.filter(earlier -> !earlier.equals(server)).isPresent();
+        RecoveryPlanner.Planned found = planner.plan(ownStop);
+        RecoveryPlan plan = found.plan();
+        if (!plan.refusals().isEmpty()) {
+            report(State.WAITING, "Not recovering: " + String.join(" ", plan.refusals()));
+            return;
+        }
+        // Reading Kafka takes long enough for an operator to step in.
+        boolean stoppedMeanwhile = found.facts().connector() != ConnectorStatus.INTERRUPTED
+                && planner.target().connector().status().state() == ConnectorStatus.STOPPED;
+        if (plan.action() == RecoveryPlan.Action.NONE || stoppedMeanwhile) {
+            return;
+        }
+        report(State.RECOVERING, plan.summary());
+        SlotRecovery recovery = new SlotRecovery(planner, step -> report(State.RECOVERING, step));
+        stoppedOn = Optional.of(server);
+        long events = recovery.apply(plan).map(SlotReplay.Result::events).orElse(0L);
+        stoppedOn = Optional.empty();
+        if (recovery.awaitTask()) {
+            report(State.RECOVERED, "Replayed " + events + " events, and the task is reading the slot.");
+        }
+    }
+
+    private void report(State state, String message) {
+        listener.accept(new Update(state, message));
+    }
+}

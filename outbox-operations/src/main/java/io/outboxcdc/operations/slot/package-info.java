@@ -1,0 +1,5 @@
+/** Advances, drops, recreates and recovers replication slots. */
+@NullMarked
+package io.outboxcdc.operations.slot;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,124 @@
+package io.outboxcdc.operations.table;
+
+import io.outboxcdc.admin.catalog.CatalogTable.Column;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.Router;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.topic.EventId;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * An outbox table, with SQL expressions for the columns that its router reads.
+ *
+ * @param name the name for SQL and for messages, quoted and qualified where needed
+ * @param columns by name, in table order
+ */
+public record MappedTable(TableId id, String name, Router router, Map<String, Column> columns) {
+    private static final String TIMESTAMPTZ = "timestamp with time zone";
+    private static final Set<String> INTEGERS = Set.of("smallint", "integer", "bigint");
+
+    /** What common frameworks call a row's creation time. */
+    private static final Pattern CREATION_TIME = Pattern.compile("(?i)(created|inserted)_?(at|on|date|time)?(_?utc)?");
+
+    public static boolean hasTimeZone(Column column) {
+        return column.type().equals(TIMESTAMPTZ);
+    }
+
+    public String sql(ColumnRole role) {
+        return TableId.quote(column(role).name());
+    }
+
+    public Optional<Column> find(ColumnRole role) {
+        return router.column(role, columns.keySet()).map(columns::get);
+    }
+
+    /** Like {@link #find}, but a missing column fails the command. */
+    public Column column(ColumnRole role) {
+        return find(role)
+                .orElseThrow(() -> new OperationException(
+                        ("Table %s has no column %s (%s). Its columns are %s. Check --table, or pass the column mapping with"
+                                        + " --connect-url or --connector-config.")
+                                .formatted(
+                                        name,
+                                        String.join(" or ", router.candidates(role)),
+                                        role.option(),
+                                        String.join(", ", columns.keySet()))));
+    }
+
+    /** Whether ids are UUIDs. Ids of other types may also occur in other tables and other pipelines. */
+    public boolean hasUuids() {
+        return column(ColumnRole.ID).type().equals("uuid");
+    }
+
+    public boolean hasIntegerIds() {
+        return INTEGERS.contains(column(ColumnRole.ID).type());
+    }
+
+    public String text(ColumnRole role) {
+        return sql(role) + "::text";
+    }
+
+    /** The id as the {@code id} header spells it. */
+    public String idText() {
+        Column column = column(ColumnRole.ID);
+        return switch (column.type()) {
+            case "bytea" -> "translate(encode(%s, 'base64'), chr(10), '')".formatted(TableId.quote(column.name()));
+            // A cast would remove the padding, which the connector keeps.
+            case "character" -> "concat(%s)".formatted(TableId.quote(column.name()));
+            default -> text(ColumnRole.ID);
+        };
+    }
+
+    /** A condition that selects these ids through the primary key's index. Ids that the type cannot hold match nothing. */
+    public String idIn(List<String> ids) {
+        if (hasUuids()) {
+            return sql(ColumnRole.ID)
+                    + Sql.isAnyOf(
+                            ids.stream()
+                                    .filter(each -> EventId.parse(each).isPresent())
+                                    .toList(),
+                            "uuid");
+        }
+        if (hasIntegerIds()) {
+            return sql(ColumnRole.ID)
+                    + Sql.isAnyOf(
+                            ids.stream()
+                                    .filter(each -> each.matches("-?[0-9]{1,19}")
+                                            && new BigInteger(each).bitLength() < Long.SIZE)
+                                    .toList(),
+                            "bigint");
+        }
+        return idText() + Sql.isAnyOf(ids, "text");
+    }
+
+    /** The row's creation time, or else the router's event time, which an application may set to any value. */
+    public Optional<Column> timeColumn() {
+        return Stream.of(
+                        Stream.ofNullable(columns.get("created_at")),
+                        columns.values().stream()
+                                .filter(column ->
+                                        CREATION_TIME.matcher(column.name()).matches()),
+                        find(ColumnRole.TIMESTAMP).stream())
+                .flatMap(Function.identity())
+                .filter(column -> column.type().startsWith("timestamp"))
+                .findFirst();
+    }
+
+    /** That column as {@code timestamptz}. A time without a zone is UTC, as it is for Debezium. */
+    public Optional<String> time() {
+        return timeColumn()
+                .map(column -> hasTimeZone(column)
+                        ? TableId.quote(column.name())
+                        : "(" + TableId.quote(column.name()) + " AT TIME ZONE 'UTC')");
+    }
+}

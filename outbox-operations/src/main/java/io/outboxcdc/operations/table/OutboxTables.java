@@ -1,0 +1,147 @@
+package io.outboxcdc.operations.table;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Router;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.topic.EventTopics;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds the tables that a command works on.
+ *
+ * @param connector the connector's configuration; without it, the shipped one applies
+ * @param named the values of {@code --table}; empty for all tables of the pipeline
+ */
+public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
+    public static final TableId DEFAULT_TABLE = new TableId("public", "outbox");
+
+    private static final Pipeline SHIPPED = Pipeline.of(Map.of(
+            "slot.name",
+            "outbox",
+            "plugin.name",
+            "pgoutput",
+            "publication.name",
+            "outbox",
+            "transforms",
+            "outbox",
+            "transforms.outbox.type",
+            "OutboxRouter",
+            "transforms.outbox.table.field.event.headers",
+            "headers"));
+
+    private static final String RESOLVE = "SELECT c.oid, nspname, relname, c.oid::regclass::text"
+            + " FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = to_regclass(?)";
+
+    public static OutboxTables of(Optional<Pipeline> connector) {
+        return new OutboxTables(connector, List.of());
+    }
+
+    public Pipeline pipeline() {
+        return connector.orElse(SHIPPED);
+    }
+
+    public String slot() {
+        return pipeline()
+                .slot()
+                .orElseThrow(() ->
+                        new OperationException("The connector's slot.name comes from a config provider. Pass --slot."));
+    }
+
+    /** The names of the pipeline's tables; may be empty. */
+    public List<TableId> routed(Connection connection) throws SQLException {
+        return connector.isEmpty()
+                ? List.of(DEFAULT_TABLE)
+                : new CatalogReader(connection)
+                        .outboxTables(connector.get()).stream()
+                                .map(CatalogTable::id)
+                                .toList();
+    }
+
+    /** The named tables, or else all of the pipeline; never empty. */
+    public List<MappedTable> selected(Connection connection) throws SQLException {
+        Set<MappedTable> tables = new LinkedHashSet<>();
+        for (String name :
+                named.isEmpty() ? routed(connection).stream().map(TableId::sql).toList() : named) {
+            tables.add(read(connection, name));
+        }
+        if (tables.isEmpty()) {
+            throw new OperationException(
+                    "The connector routes no table of this database. Check --jdbc-url, --connector and the connector's table.include.list.");
+        }
+        return List.copyOf(tables);
+    }
+
+    /** The selected tables, followed by the other tables of the pipeline if their ids can be the same. */
+    public List<MappedTable> sharingIds(Connection connection) throws SQLException {
+        Set<MappedTable> tables = new LinkedHashSet<>(selected(connection));
+        if (connector.isPresent() && !named.isEmpty() && !tables.stream().allMatch(MappedTable::hasUuids)) {
+            for (TableId table : routed(connection)) {
+                tables.add(read(connection, table.sql()));
+            }
+        }
+        return List.copyOf(tables);
+    }
+
+    /**
+     * Narrows topics derived from the configuration to those that the rows are routed to, where the pattern could match topics of
+     * other pipelines with the same ids.
+     */
+    public EventTopics narrow(Connection connection, EventTopics topics) throws SQLException {
+        if (topics.origin() == EventTopics.Origin.GIVEN) {
+            return topics;
+        }
+        List<MappedTable> tables = sharingIds(connection);
+        if (topics.origin() == EventTopics.Origin.ROUTER && tables.stream().allMatch(MappedTable::hasUuids)) {
+            return topics;
+        }
+        Set<String> names = new TreeSet<>();
+        topicsByType(connection).values().forEach(names::addAll);
+        return topics.only(names);
+    }
+
+    /** The topics that each aggregate type in the tables can be routed to. */
+    public Map<String, Set<String>> topicsByType(Connection connection) throws SQLException {
+        Map<String, Set<String>> routes = new LinkedHashMap<>();
+        for (MappedTable table : sharingIds(connection)) {
+            for (String type : Sql.texts(
+                    connection, "SELECT DISTINCT " + table.text(ColumnRole.AGGREGATE_TYPE) + " FROM " + table.name())) {
+                table.router()
+                        .topicOf(type)
+                        .ifPresent(topic -> routes.computeIfAbsent(type, key -> new TreeSet<>())
+                                .addAll(EventTopics.renamed(pipeline(), topic)));
+            }
+        }
+        return routes;
+    }
+
+    /** The server resolves the name, so that the search path applies and a view or a single partition can be named. */
+    private MappedTable read(Connection connection, String name) throws SQLException {
+        CatalogReader catalog = new CatalogReader(connection);
+        Sql.RowMapper<MappedTable> table = row -> {
+            TableId id = new TableId(row.getString(2), row.getString(3));
+            Map<String, CatalogTable.Column> columns = new LinkedHashMap<>();
+            catalog.columns(row.getLong(1)).forEach(column -> columns.put(column.name(), column));
+            Router router =
+                    pipeline().routerOf(id).orElseGet(() -> pipeline().routers().get(0));
+            return new MappedTable(id, row.getString(4), router, columns);
+        };
+        return Sql.first(connection, RESOLVE, table, name)
+                .orElseThrow(() -> new OperationException(
+                        "There is no table %s in this database. Check --jdbc-url, or name the outbox with --table or --connector."
+                                .formatted(name)));
+    }
+}

@@ -1,0 +1,15 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.operations.OperationException;
+
+/** The outbox or Kafka cannot be read, so there is no verdict. */
+public final class CannotVerifyException extends OperationException {
+
+    CannotVerifyException(String message) {
+        super(message);
+    }
+
+    CannotVerifyException(String message, Throwable cause) {
+        super(message, cause);
+    }
+}

@@ -1,0 +1,96 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.verify.OutboxDatabase.RowsRead;
+import org.postgresql.replication.LogSequenceNumber;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Whether everything that was read has been published, as far as the one knows who publishes. The connector confirms to its
+ * slot only what Kafka has stored, and the polling relay marks only that.
+ */
+public enum DeliveryState {
+    /** All have: what lies before the position and is not in Kafka will not come. */
+    CONFIRMED,
+    /** At least one has not yet. */
+    BEHIND,
+    /** At least one is not there, or lost. */
+    MISSING,
+    /** The server is a standby, which has none of the primary's slots, or not all. */
+    ELSEWHERE,
+    /** None is needed: the relay publishes, and has marked all rows that were read. */
+    RELAYED,
+    /** None is needed, and the relay has not marked all rows yet. */
+    RELAYING;
+
+    private static final long POLL_MILLIS = 200;
+
+    /** Waits until all of the rows are dealt with, or cannot be, or the time is over. */
+    static DeliveryState await(
+            Connection connection, List<String> slots, RowsRead rows, Duration atMost, ProgressLog progress)
+            throws SQLException, InterruptedException {
+        long end = System.nanoTime() + atMost.toNanos();
+        while (true) {
+            DeliveryState state = read(connection, slots, rows.position());
+            // A slot that is still there beside a relay has rows of before the hand-over.
+            if ((state == MISSING || state == ELSEWHERE) && rows.published().isPresent()) {
+                state = Sql.isTrue(connection, rows.published().get()) ? RELAYED : RELAYING;
+            }
+            if (state == MISSING) {
+                requireOfThisDatabase(connection, slots);
+            }
+            if ((state != BEHIND && state != RELAYING) || System.nanoTime() > end) {
+                return state;
+            }
+            progress.say(
+                    state == RELAYING
+                            ? "waiting for the relay"
+                            : "waiting for slot " + String.join(", ", slots) + " to confirm " + rows.position());
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** A slot's name is of the whole server, and that of another database has seen none of these rows. */
+    private static void requireOfThisDatabase(Connection connection, List<String> slots) throws SQLException {
+        for (String name : slots) {
+            String database = new CatalogReader(connection)
+                    .slot(name)
+                    .map(ReplicationSlot::database)
+                    .orElse("");
+            if (!database.isEmpty() && !database.equals(currentDatabase(connection))) {
+                throw new CannotVerifyException("Wrong database: slot " + name + " belongs to database " + database
+                        + ". Check --jdbc-url and --slot.");
+            }
+        }
+    }
+
+    private static DeliveryState read(Connection connection, List<String> slots, String position) throws SQLException {
+        DeliveryState state = CONFIRMED;
+        for (String name : slots) {
+            Optional<ReplicationSlot> slot = new CatalogReader(connection).slot(name);
+            if (slot.isEmpty() || slot.get().lost() || !slot.get().database().equals(currentDatabase(connection))) {
+                return Sql.isTrue(connection, "SELECT pg_is_in_recovery()") ? ELSEWHERE : MISSING;
+            }
+            if (slot.get()
+                    .confirmed()
+                    .filter(lsn -> lsn.compareTo(LogSequenceNumber.valueOf(position)) >= 0)
+                    .isEmpty()) {
+                state = BEHIND;
+            }
+        }
+        return state;
+    }
+
+    /** Behind a pooler, the name in the URL can be an alias. */
+    private static String currentDatabase(Connection connection) throws SQLException {
+        return Sql.text(connection, "SELECT current_database()");
+    }
+}

@@ -1,0 +1,94 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.client.ledger.Finding;
+import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.operations.topic.RecordView;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/** Collects the records of one event during a comparison, and derives its status. */
+public final class EventTrace implements FindingSink {
+    private static final int MAX_RECORDS = 100;
+
+    public enum Status {
+        DELIVERED(0, ""),
+        DEAD_LETTERED(3, "Run outboxctl deadletters redrive, or discard."),
+        DISCARDED(3, "It was dead-lettered, and an operator chose not to publish it."),
+        LOST(
+                3,
+                "The row is in the outbox, but not in Kafka, and the slot will not deliver it. Run outboxctl slot recover."),
+        PENDING(4, "The row is in the outbox and has not reached Kafka yet."),
+        UNKNOWN(4, "The topics have no such event: it was never committed, or has been deleted.");
+
+        public final int exitCode;
+        public final String explanation;
+
+        Status(int exitCode, String explanation) {
+            this.exitCode = exitCode;
+            this.explanation = explanation;
+        }
+
+        public String text() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    private final List<RecordView> records = new ArrayList<>();
+    private final Set<Kind> findings = EnumSet.noneOf(Kind.class);
+    private boolean delivered;
+    private boolean discarded;
+
+    @Override
+    public void restart() {
+        records.clear();
+        findings.clear();
+        delivered = false;
+        discarded = false;
+    }
+
+    @Override
+    public void take(Finding finding, String id, Optional<FindingSink.Place> place) {
+        findings.add(finding.kind());
+    }
+
+    @Override
+    public void found(ConsumerRecord<?, ?> record, boolean deadLetter) {
+        delivered |= !deadLetter;
+        discarded = false;
+        if (records.size() < MAX_RECORDS) {
+            records.add(RecordView.of(record));
+        }
+    }
+
+    @Override
+    public void discarded() {
+        discarded = true;
+    }
+
+    public List<RecordView> records() {
+        return records;
+    }
+
+    /** If several rows have the id, one that is missing decides. */
+    public Status status(DeliveryState slot) {
+        if (findings.contains(Kind.LOST)) {
+            return Status.LOST;
+        }
+        if (findings.contains(Kind.ON_THE_WAY)) {
+            return slot == DeliveryState.MISSING ? Status.LOST : Status.PENDING;
+        }
+        if (delivered) {
+            return Status.DELIVERED;
+        }
+        if (discarded) {
+            return Status.DISCARDED;
+        }
+        return records.isEmpty() ? Status.UNKNOWN : Status.DEAD_LETTERED;
+    }
+}

@@ -1,0 +1,69 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.client.ledger.Finding;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+import java.util.Optional;
+import java.util.UUID;
+
+/** Takes findings, and forgets them when the judging begins anew with more records. */
+public interface FindingSink {
+
+    /**
+     * Where a record lies.
+     *
+     * @param offset in the partition
+     */
+    record Place(String topic, int partition, long offset) {}
+
+    /** Forgets what was taken. */
+    default void restart() {}
+
+    /**
+     * Takes one.
+     *
+     * @param id the event's id; {@link Finding#id} is only the ledger's key for it
+     * @param place where the event was seen; empty when it was not
+     */
+    void take(Finding finding, String id, Optional<Place> place);
+
+    /** Takes each record that has an id, before any finding. The {@code key} is that of {@link Finding#id}. */
+    default void read(UUID key, long timestamp) {}
+
+    /** Takes each record of the event that {@link VerifyOptions#eventId} names. */
+    default void found(ConsumerRecord<?, ?> record, boolean deadLetter) {}
+
+    /** Takes each unknown event whose row was lost in a failover or restore, after all findings. */
+    default void abandoned(String id, Place place) {}
+
+    /** The record that was just read is a discarded dead letter. */
+    default void discarded() {}
+
+    static FindingSink both(FindingSink one, FindingSink other) {
+        return new FindingSink() {
+            @Override
+            public void restart() {
+                one.restart();
+                other.restart();
+            }
+
+            @Override
+            public void read(UUID key, long timestamp) {
+                one.read(key, timestamp);
+                other.read(key, timestamp);
+            }
+
+            @Override
+            public void abandoned(String id, Place place) {
+                one.abandoned(id, place);
+                other.abandoned(id, place);
+            }
+
+            @Override
+            public void take(Finding finding, String id, Optional<Place> place) {
+                one.take(finding, id, place);
+                other.take(finding, id, place);
+            }
+        };
+    }
+}

@@ -1,0 +1,127 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.client.ledger.Tally;
+import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.verify.OutboxDatabase.RowsRead;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The explanations printed below the counts. */
+final class Notes {
+    private final VerifyOptions options;
+    private final RowsRead rows;
+    private final Tally tally;
+    private final List<String> notes = new ArrayList<>();
+
+    Notes(VerifyOptions options, RowsRead rows, Tally tally) {
+        this.options = options;
+        this.rows = rows;
+        this.tally = tally;
+    }
+
+    List<String> all(SlotScope scope, DeliveryState slots, Retention retention, Comparison comparison) {
+        delivery(scope, slots, retention);
+        if (options.eventId().isEmpty()) {
+            scope(comparison);
+            order();
+        }
+        return notes;
+    }
+
+    private void delivery(SlotScope scope, DeliveryState slots, Retention retention) {
+        String slot = "Slot " + String.join(", ", scope.awaited());
+        String missing = scope.lostShards().isEmpty() ? slot : "Slot " + String.join(", ", scope.lostShards());
+        String grace = options.grace().toSeconds() + " s";
+        boolean pending = tally.count(Kind.ON_THE_WAY) > 0;
+        boolean lost = tally.count(Kind.LOST) > 0;
+        add(
+                slots == DeliveryState.BEHIND && pending,
+                slot + " did not confirm all rows within " + grace
+                        + ". Rows that are not in Kafka may be pending or lost. Check that the connector is running, then retry.");
+        add(
+                slots == DeliveryState.BEHIND && !scope.lostShards().isEmpty(),
+                missing + " is lost or missing. Run outboxctl slot recover.");
+        add(
+                slots == DeliveryState.ELSEWHERE && pending,
+                missing
+                        + " does not exist on this standby. Connect to the primary to tell pending rows from lost ones.");
+        add(
+                slots == DeliveryState.MISSING,
+                missing + " is lost or missing, so nothing more is delivered. Undelivered rows older than " + grace
+                        + " count as lost. Run outboxctl slot recover.");
+        add(
+                lost
+                        && options.topics().origin() == EventTopics.Origin.GIVEN
+                        && !options.topics().events().pattern().equals(EventTopics.SHIPPED_EVENTS),
+                "Only topics that match " + options.topics().events()
+                        + " were read; events in other topics count as lost. Check --topics before you replay.");
+        add(
+                slots == DeliveryState.RELAYING && pending,
+                "The relay has not published all rows within " + grace
+                        + ". A row with a growing attempts count cannot be published and blocks its aggregate.");
+        add(
+                slots == DeliveryState.CONFIRMED && pending && rows.marked(),
+                "Rows without published_at wait for the polling relay. Retry after the handover.");
+        add(
+                tally.count(Kind.NOT_RETAINED) > 0,
+                "Events that seem missing or late may have been delivered and deleted since: " + retention.reason()
+                        + ".");
+        add(
+                rows.idsMayClash(),
+                "Several tables have ids that are not UUIDs. Events that share an id are compared by count only: their order is not checked,"
+                        + " and a record from one table can hide a loss or a dead letter in another.");
+    }
+
+    private void scope(Comparison comparison) {
+        add(
+                options.shardFilter().isPresent(),
+                "Only the rows of " + String.join(", ", options.slots()) + " were compared.");
+        add(
+                rows.rows() == 0,
+                "No row was compared: " + String.join(", ", rows.tableNames()) + " has no matching rows.");
+        add(
+                rows.rows() > 0 && !rows.absentTypes().isEmpty(),
+                "No selected row has aggregate type " + String.join(", ", rows.absentTypes()) + ".");
+        add(comparison.withoutId() > 0, comparison.withoutId() + " records have no valid id header and were ignored.");
+        add(comparison.discarded() > 0, comparison.discarded() + " dead letters were discarded and are not faults.");
+        add(comparison.replays() > 0, comparison.replays() + " records are replays and do not count as duplicates.");
+        options.readSince()
+                .ifPresent(since ->
+                        notes.add("Because of --look-back, duplicates and order errors that involve records before "
+                                + since + " may be missed."));
+    }
+
+    private void order() {
+        boolean unordered = rows.order() instanceof OrderSource.None;
+        String source = rows.order().text();
+        add(
+                unordered && options.orderBy().isEmpty(),
+                "Order was not checked. Set track_commit_timestamp = on, or name a counter with --order-by.");
+        add(
+                !unordered && tally.withoutSequence() > 0,
+                "The order of " + tally.withoutSequence() + " events was not checked: " + source
+                        + " gives no position for them.");
+        add(
+                tally.tied() > 0,
+                tally.tied() + " events have the same " + source
+                        + " as an earlier event of their aggregate, so their relative order was not checked."
+                        + (rows.order() instanceof OrderSource.CommitTime
+                                ? " This applies to the rows of one INSERT, and to rows rewritten by ALTER TABLE."
+                                : ""));
+        add(
+                tally.sentAgain() > 0,
+                tally.sentAgain() + " events are redriven dead letters. Their order was not checked.");
+        add(
+                tally.spreadAggregates() > 0,
+                tally.spreadAggregates()
+                        + " aggregates have events in more than one partition. Kafka keeps no order across partitions.");
+    }
+
+    private void add(boolean applies, String note) {
+        if (applies) {
+            notes.add(note);
+        }
+    }
+}

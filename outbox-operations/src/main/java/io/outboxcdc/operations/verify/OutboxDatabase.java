@@ -1,0 +1,207 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.topic.EventTopics;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Reads the rows of all tables in one snapshot, and a WAL position after all their commits. */
+public final class OutboxDatabase implements AutoCloseable {
+    /**
+     * What was read.
+     *
+     * @param rows the number of selected rows
+     * @param position a WAL position after the commit of every row that was read
+     * @param readAt the server's time
+     * @param absentTypes requested aggregate types that no row has
+     * @param published with the polling relay, a query for whether it has published all of these rows
+     * @param marked whether a table has the relay's columns
+     * @param idsMayClash whether unrelated events of different tables can have the same id
+     */
+    record RowsRead(
+            List<MappedTable> tables,
+            long rows,
+            String position,
+            OrderSource order,
+            Instant readAt,
+            List<String> absentTypes,
+            Optional<String> published,
+            boolean marked,
+            boolean idsMayClash) {
+        List<String> tableNames() {
+            return tables.stream().map(table -> table.id().toString()).toList();
+        }
+    }
+
+    /** Invalid syntax, a character that jsonb cannot hold, or nesting beyond the server's stack. */
+    private static final Set<String> NO_JSON = Set.of("22P02", "22P05", "54001");
+
+    private final Connection connection;
+    private final VerifyOptions options;
+    private final ProgressLog progress;
+    private final Set<String> absentTypes;
+    private long rowsRead;
+    private long rowsSelected;
+
+    OutboxDatabase(VerifyOptions options, ProgressLog progress) {
+        this.options = options;
+        this.progress = progress;
+        this.absentTypes = new TreeSet<>(options.aggregateTypes());
+        try {
+            connection = options.database().connect(Map.of("ApplicationName", "outboxctl verify"));
+        } catch (SQLException e) {
+            throw new CannotVerifyException("The database of --jdbc-url cannot be reached: " + e.getMessage());
+        }
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    EventTopics topics() throws SQLException {
+        try {
+            return options.tables().narrow(connection, options.topics());
+        } catch (SQLException e) {
+            if (!SqlErrors.lacksPrivilege(e)) {
+                throw e;
+            }
+            // Reading the rows fails next, and names the GRANT.
+            return options.topics();
+        }
+    }
+
+    RowsRead readInto(Comparison comparison, TopicRetention retention) throws SQLException {
+        List<MappedTable> selected = options.tables().selected(connection);
+        List<OutboxColumns> tables = new ArrayList<>();
+        boolean commitTimes = Sql.tracksCommitTimes(connection);
+        for (MappedTable table : options.tables().sharingIds(connection)) {
+            tables.add(new OutboxColumns(
+                    table, commitTimes, connection.getMetaData().getDatabaseMajorVersion() >= 16));
+        }
+        OrderSource order = order(tables.stream().anyMatch(OutboxColumns::relayed), commitTimes);
+        // Rows that a policy hides from this role would look deleted.
+        text("SELECT set_config('row_security', 'off', false)");
+        connection.setAutoCommit(false);
+        connection.setReadOnly(true);
+        connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+        // The first query takes the snapshot, so the position comes after every row in it.
+        Instant readAt = Instant.parse(
+                text("SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')"));
+        String position = text(
+                "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_insert_lsn() END)::text");
+        List<String> published = new ArrayList<>();
+        for (OutboxColumns table : tables) {
+            RowSelection choice = selected.contains(table.mapped())
+                    ? RowSelection.of(options, table, usesCommitTime(table), tables.size() == 1)
+                    : new RowSelection("false", "true", Optional.empty(), List.of());
+            read(table, order, choice, comparison, retention);
+            if (table.relayed()) {
+                published.add("(" + table.isPublishedUpTo(text(table.lastUnpublished())) + ")");
+            }
+        }
+        connection.commit();
+        connection.setAutoCommit(true);
+        return new RowsRead(
+                selected,
+                rowsSelected,
+                position,
+                order,
+                readAt,
+                List.copyOf(absentTypes),
+                published.isEmpty() ? Optional.empty() : Optional.of("SELECT " + String.join(" AND ", published)),
+                tables.stream().anyMatch(OutboxColumns::marked),
+                tables.stream().filter(table -> !table.mapped().hasUuids()).count() > 1);
+    }
+
+    @Override
+    public void close() throws SQLException {
+        connection.close();
+    }
+
+    private OrderSource order(boolean relayed, boolean commitTimes) {
+        if (options.orderBy().filter(OrderSource.CommitTime.class::isInstance).isPresent()
+                && (relayed || !commitTimes)) {
+            throw new CannotVerifyException(
+                    relayed
+                            ? "--order-by is commit-time, which the polling relay overwrites when it marks a row. Omit the option to order by seq."
+                            : "--order-by commit-time needs track_commit_timestamp = on, which applies to new rows only. Enable it, or name a counter.");
+        }
+        OrderSource fromServer = commitTimes ? new OrderSource.CommitTime() : new OrderSource.None();
+        return options.orderBy().orElse(relayed ? OutboxColumns.RELAYS_ORDER : fromServer);
+    }
+
+    private boolean usesCommitTime(OutboxColumns table) {
+        return options.since().isPresent() && !table.relayed() && table.commitTimes();
+    }
+
+    private void read(
+            OutboxColumns table,
+            OrderSource order,
+            RowSelection choice,
+            Comparison comparison,
+            TopicRetention retention)
+            throws SQLException {
+        if (DetachedPartitions.areHidden(connection, table.mapped().id())) {
+            throw refusal(table, order);
+        }
+        try {
+            Sql.forEach(
+                    connection,
+                    table.query(order, choice),
+                    row -> {
+                        boolean selected = row.getBoolean(7);
+                        comparison.addRow(row, selected, retention);
+                        if (selected) {
+                            absentTypes.remove(Objects.requireNonNullElse(row.getString(2), ""));
+                            rowsSelected++;
+                        }
+                        progress.count("rows read", ++rowsRead);
+                    },
+                    choice.values().toArray());
+        } catch (SQLException e) {
+            if (SqlErrors.lacksPrivilege(e)) {
+                connection.rollback();
+                throw refusal(table, order);
+            }
+            if (order instanceof OrderSource.Member member && NO_JSON.contains(String.valueOf(e.getSQLState()))) {
+                // The server's message quotes the payload.
+                throw new CannotVerifyException(
+                        "A row of %s has no JSON in column %s. Change --order-by, or exclude the row with --aggregate-type."
+                                .formatted(table.table(), member.column()));
+            }
+            throw e;
+        }
+    }
+
+    private CannotVerifyException refusal(OutboxColumns table, OrderSource order) throws SQLException {
+        String role = text("SELECT quote_ident(current_user)");
+        List<String> columns = new ArrayList<>();
+        for (String column : table.columnsRead(order, usesCommitTime(table))) {
+            columns.addAll(Sql.texts(connection, "SELECT quote_ident(?)", column));
+        }
+        return new CannotVerifyException(
+                "Role %1$s lacks privileges on %2$s. As its owner, run: GRANT SELECT (%3$s) ON %2$s TO %1$s;%4$s"
+                        .formatted(
+                                role,
+                                table.table(),
+                                String.join(", ", columns),
+                                DetachedPartitions.missingGrant(
+                                        connection, table.mapped().id(), role)));
+    }
+
+    private String text(String query) throws SQLException {
+        return Sql.text(connection, query);
+    }
+}

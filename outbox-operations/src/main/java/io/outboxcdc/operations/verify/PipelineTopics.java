@@ -1,0 +1,171 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.admin.kafka.TopicScanner;
+import io.outboxcdc.admin.kafka.TopicScanner.Range;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.topic.EventTopics;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The event and dead-letter topics of a comparison. Partitions are numbered as lanes for the ledger. */
+final class PipelineTopics implements AutoCloseable {
+    private static final long POLL_MILLIS = 200;
+
+    private final TopicScanner kafka;
+    private EventTopics topics;
+    private final boolean readUncommitted;
+    private final List<TopicPartition> lanes = new ArrayList<>();
+    private final Map<TopicPartition, Integer> numbers = new HashMap<>();
+    private long records;
+
+    PipelineTopics(Properties client, EventTopics topics, boolean readUncommitted) {
+        this.kafka = TopicScanner.headersOnly(client, readUncommitted);
+        this.topics = topics;
+        this.readUncommitted = readUncommitted;
+    }
+
+    TopicScanner kafka() {
+        return kafka;
+    }
+
+    /** The partitions of the topics as they are now, and the ends of what a consumer may read there. */
+    Map<TopicPartition, Long> ends() {
+        findPartitions();
+        return offsets(Range::end);
+    }
+
+    /**
+     * Waits until a consumer may read all that is written now, or the time is over: behind a transaction that is open it may not.
+     *
+     * @return the partitions of which it still may not
+     */
+    Set<TopicPartition> awaitTransactions(Duration atMost, ProgressLog progress) throws InterruptedException {
+        // A topic may have been made since they were listed last.
+        findPartitions();
+        Map<TopicPartition, Long> written = written();
+        long end = System.nanoTime() + atMost.toNanos();
+        while (true) {
+            Map<TopicPartition, Long> readable = ends();
+            Set<TopicPartition> open = written.entrySet().stream()
+                    .filter(each -> readable.getOrDefault(each.getKey(), Long.MAX_VALUE) < each.getValue())
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.toSet());
+            if (open.isEmpty() || System.nanoTime() > end) {
+                return open;
+            }
+            progress.say("waiting for open transactions in " + open);
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    Map<TopicPartition, Long> beginnings() {
+        return offsets(Range::start);
+    }
+
+    /** Reads the known partitions to their current ends, from a record time or from the beginning. */
+    void read(
+            Optional<Instant> since, ProgressLog progress, TopicScanner.Batches<ConsumerRecord<byte[], byte[]>> batches)
+            throws SQLException {
+        List<Range> ranges = new ArrayList<>(kafka.partitionRanges(lanes));
+        since.map(time -> kafka.firstSince(lanes, time.toEpochMilli()))
+                .ifPresent(firsts -> ranges.replaceAll(range -> {
+                    OffsetAndTimestamp first = firsts.get(range.partition());
+                    return range.from(first == null ? range.end() : first.offset());
+                }));
+        kafka.read(ranges, batch -> {
+            batches.accept(batch);
+            batch.forEach(record -> progress.count("records read", ++records));
+        });
+    }
+
+    /** Whether ACLs deny describing the topic. Listings omit such a topic without an error. */
+    boolean isHidden(String topic) throws InterruptedException {
+        try {
+            kafka.admin().describeTopics(List.of(topic)).allTopicNames().get();
+            return false;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TopicAuthorizationException) {
+                return true;
+            }
+            if (e.getCause() instanceof UnknownTopicOrPartitionException
+                    || e.getCause() instanceof InvalidTopicException) {
+                return false;
+            }
+            throw new CannotVerifyException("Cannot describe topic " + topic + ": " + e.getCause(), e);
+        }
+    }
+
+    /** What the numbers of the lanes mean. */
+    List<TopicPartition> lanes() {
+        return List.copyOf(lanes);
+    }
+
+    Set<String> names() {
+        return lanes.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+    }
+
+    long records() {
+        return records;
+    }
+
+    /** Also reads these topics from now on. */
+    void include(EventTopics more) {
+        topics = more;
+    }
+
+    @Override
+    public void close() {
+        kafka.close();
+    }
+
+    private void findPartitions() {
+        kafka.partitions(topics::contains).forEach(this::lane);
+    }
+
+    private Map<TopicPartition, Long> offsets(Function<Range, Long> bound) {
+        return kafka.partitionRanges(lanes).stream().collect(Collectors.toMap(Range::partition, bound));
+    }
+
+    private Map<TopicPartition, Long> written() throws InterruptedException {
+        if (readUncommitted || lanes.isEmpty()) {
+            return Map.of();
+        }
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        try {
+            kafka.admin()
+                    .listOffsets(lanes.stream().collect(Collectors.toMap(lane -> lane, lane -> OffsetSpec.latest())))
+                    .all()
+                    .get()
+                    .forEach((partition, last) -> ends.put(partition, last.offset()));
+            return ends;
+        } catch (ExecutionException e) {
+            throw new CannotVerifyException("Cannot read the end offsets of the topics: " + e.getCause(), e);
+        }
+    }
+
+    int lane(TopicPartition partition) {
+        return numbers.computeIfAbsent(partition, added -> {
+            lanes.add(added);
+            return lanes.size() - 1;
+        });
+    }
+}

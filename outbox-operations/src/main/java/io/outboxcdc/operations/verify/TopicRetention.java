@@ -1,0 +1,113 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
+import io.outboxcdc.operations.topic.EventTopics;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Whether the topics still have what was sent of a row. By default an event is in the topic whose name ends with its aggregate type, or
+ * in the dead-letter topic; where no topic is named like that, it may be in any. Not thread-safe.
+ */
+final class TopicRetention {
+
+    private final EventTopics topics;
+    private final Map<String, Retention> ofTopics = new HashMap<>();
+    private final Map<String, Retention> ofTypes = new HashMap<>();
+    private Retention doubted = Retention.OF_ALL;
+
+    private TopicRetention(EventTopics topics) {
+        this.topics = topics;
+    }
+
+    /** As the topics are now. */
+    static TopicRetention read(PipelineTopics topics, VerifyOptions options, Instant now) throws InterruptedException {
+        TopicRetention retention = new TopicRetention(options.topics());
+        Map<TopicPartition, Long> beginnings = topics.beginnings();
+        Map<String, Config> configs =
+                KafkaClients.configs(topics.kafka().admin(), ConfigResource.Type.TOPIC, topics.names());
+        Map<TopicPartition, Instant> firsts = new HashMap<>();
+        topics.kafka()
+                .firstSince(beginnings.keySet(), 0)
+                .forEach((partition, first) -> firsts.put(partition, Instant.ofEpochMilli(first.timestamp())));
+        beginnings.forEach((partition, beginning) -> retention.add(
+                partition.topic(),
+                Retention.of(
+                        partition,
+                        beginning > 0,
+                        firsts.getOrDefault(partition, now),
+                        configs.get(partition.topic()),
+                        now)));
+        return retention;
+    }
+
+    /** By topic. Keeps compaction and expiry apart, and includes records that an operator has deleted. */
+    static Map<String, TopicCleanup> cleanup(PipelineTopics topics, Instant now) throws InterruptedException {
+        Map<TopicPartition, Long> beginnings = topics.beginnings();
+        Map<String, Config> configs =
+                KafkaClients.configs(topics.kafka().admin(), ConfigResource.Type.TOPIC, topics.names());
+        Map<TopicPartition, OffsetAndTimestamp> firsts = topics.kafka().firstSince(beginnings.keySet(), 0);
+        Map<String, TopicCleanup> cleanup = new HashMap<>();
+        beginnings.forEach((partition, beginning) -> {
+            TopicCleanup.Compaction compaction = Optional.ofNullable(configs.get(partition.topic()))
+                    .map(config -> config.get(TopicConfig.CLEANUP_POLICY_CONFIG))
+                    .map(policy -> policy.value().contains(TopicConfig.CLEANUP_POLICY_COMPACT)
+                            ? TopicCleanup.Compaction.ON
+                            : TopicCleanup.Compaction.OFF)
+                    .orElse(TopicCleanup.Compaction.UNKNOWN);
+            OffsetAndTimestamp first = firsts.get(partition);
+            Instant until = first == null ? now : Instant.ofEpochMilli(first.timestamp());
+            cleanup.merge(
+                    partition.topic(),
+                    new TopicCleanup(compaction, beginning > 0 ? Optional.of(until) : Optional.empty()),
+                    TopicCleanup::or);
+        });
+        return cleanup;
+    }
+
+    static TopicRetention of(EventTopics topics, Map<String, Retention> each) {
+        TopicRetention retention = new TopicRetention(topics);
+        each.forEach(retention::add);
+        return retention;
+    }
+
+    /** Whether a record of a row of this type and age would still be there. */
+    boolean holds(String aggregateType, long createdAtMicros) {
+        Retention retention = ofTypes.computeIfAbsent(aggregateType, this::ofType);
+        boolean holds = retention.droppedUntil().isEmpty() || createdAtMicros > retention.micros();
+        doubted = holds ? doubted : doubted.worse(retention);
+        return holds;
+    }
+
+    /** What kept the shortest, of all for which {@link #holds} was denied. */
+    Retention doubted() {
+        return doubted;
+    }
+
+    private void add(String topic, Retention retention) {
+        ofTopics.merge(topic, retention, Retention::worse);
+    }
+
+    private Retention ofType(String type) {
+        List<Retention> own = ofTopics.entrySet().stream()
+                .filter(topic -> topic.getKey().equals(type) || topic.getKey().endsWith("." + type))
+                .map(Map.Entry::getValue)
+                .toList();
+        Collection<Retention> possible = own.isEmpty() ? ofTopics.values() : own;
+        return Stream.concat(
+                        possible.stream(),
+                        topics.deadLetters().stream().map(topic -> ofTopics.getOrDefault(topic, Retention.OF_ALL)))
+                .reduce(Retention.OF_ALL, Retention::worse);
+    }
+}

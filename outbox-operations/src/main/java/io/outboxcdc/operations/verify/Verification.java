@@ -1,0 +1,182 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
+import io.outboxcdc.admin.internal.state.Divergence;
+import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.client.ledger.Position;
+import io.outboxcdc.client.ledger.Settlement;
+import io.outboxcdc.client.ledger.Tally;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.verify.OutboxDatabase.RowsRead;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+import java.io.UncheckedIOException;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * One comparison. Rows are read first, in one snapshot; then the slots are waited for until they have confirmed a
+ * position behind all of these rows; then the topics are read to the ends that they have after that. So a row that is
+ * not there was not on its way, and a record that came after the first look at the topics says nothing about the rows.
+ */
+public final class Verification {
+
+    private final VerifyOptions options;
+    private final ProgressLog progress;
+    private final FindingSink sink;
+
+    /** Prepares a comparison whose findings go into the sink. */
+    public Verification(VerifyOptions options, ProgressLog progress, FindingSink sink) {
+        this.options = options;
+        this.progress = progress;
+        this.sink = sink;
+    }
+
+    /**
+     * Reads and judges.
+     *
+     * @throws CannotVerifyException when a side cannot be read
+     */
+    public VerifyResult run() throws InterruptedException {
+        Pass first = pass();
+        if (!first.mayBeMistaken()) {
+            return first.result();
+        }
+        progress.say("comparing once more, with all records");
+        return new Verification(options.readingAll(), progress, sink).pass().result();
+    }
+
+    /** Like {@link #run()}, and also reports the events whose rows were lost in these failovers or restores. */
+    public VerifyResult run(List<Divergence> divergences) throws InterruptedException {
+        AbandonedEvents abandoned = new AbandonedEvents(divergences);
+        VerifyResult result = new Verification(options, progress, FindingSink.both(sink, abandoned)).run();
+        abandoned.events().forEach(event -> sink.abandoned(event.id(), event.place()));
+        return abandoned.note(options.wholeTable()).map(result::withNote).orElse(result);
+    }
+
+    /**
+     * One reading of both sides.
+     *
+     * @param mayBeMistaken whether an event seems missing or late while records went unread, because of their time or retention
+     */
+    private record Pass(VerifyResult result, boolean mayBeMistaken) {}
+
+    private Pass pass() throws InterruptedException {
+        sink.restart();
+        try (OutboxDatabase database = new OutboxDatabase(options, progress);
+                PipelineTopics topics =
+                        new PipelineTopics(options.client(), database.topics(), options.readUncommitted());
+                Comparison comparison = new Comparison(options, sink)) {
+            Map<TopicPartition, Long> endsBefore = topics.ends();
+            Map<TopicPartition, Long> beginningsBefore = topics.beginnings();
+            TopicRetention retention = TopicRetention.read(topics, options, Instant.now());
+            RowsRead rows = database.readInto(comparison, retention);
+            // The snapshot may contain the first row of a new aggregate type.
+            topics.include(database.topics());
+            SlotScope scope = SlotScope.read(database.connection(), options, rows);
+            DeliveryState slots = scope.await(database.connection(), rows, options.grace(), progress);
+            Set<TopicPartition> unreadable = topics.awaitTransactions(options.grace(), progress);
+            Unread unread =
+                    new Unread(DetachedPartitions.read(database.connection(), rows.tables(), options), unreadable);
+            comparison.readDiscarded(database.connection(), rows.tables());
+            readRecords(topics, comparison, endsBefore, rows, slots);
+            VerifyResult result = evaluate(topics, comparison, rows, scope, slots, retention, unread);
+            return new Pass(
+                    result,
+                    missesOrIsLate(result.tally())
+                            && (options.readSince().isPresent()
+                                    || !topics.beginnings().entrySet().containsAll(beginningsBefore.entrySet())));
+        } catch (SQLException e) {
+            throw new CannotVerifyException("Cannot read the outbox: " + e.getMessage(), e);
+        } catch (KafkaException e) {
+            throw new CannotVerifyException(KafkaClients.failure(options.client(), e), e);
+        } catch (UncheckedIOException e) {
+            throw new CannotVerifyException(e.getMessage() + " Choose another directory with --temp-folder.", e);
+        }
+    }
+
+    private void readRecords(
+            PipelineTopics topics,
+            Comparison comparison,
+            Map<TopicPartition, Long> endsBefore,
+            RowsRead rows,
+            DeliveryState slots)
+            throws SQLException {
+        Map<TopicPartition, Long> ends = topics.ends();
+        boolean mayBeFirstEvent = options.eventId().isPresent() && slots == DeliveryState.BEHIND;
+        if (ends.isEmpty() && rows.rows() > 0 && !mayBeFirstEvent) {
+            throw new CannotVerifyException(
+                    "No topic matches " + options.topics()
+                            + ". Check --topics and --dead-letter-topic, and that the Kafka user has the DESCRIBE and READ ACLs on them.");
+        }
+        boolean uuids = rows.tables().stream().allMatch(MappedTable::hasUuids);
+        topics.read(
+                options.readSince(),
+                progress,
+                batch -> batch.forEach(record -> {
+                    TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+                    comparison.addRecord(
+                            record,
+                            new Position(topics.lane(partition), record.offset()),
+                            record.offset() >= endsBefore.getOrDefault(partition, 0L),
+                            uuids);
+                }));
+    }
+
+    private VerifyResult evaluate(
+            PipelineTopics topics,
+            Comparison comparison,
+            RowsRead rows,
+            SlotScope scope,
+            DeliveryState slots,
+            TopicRetention retention,
+            Unread unread) {
+        progress.say("comparing");
+        Settlement settlement = new Settlement(
+                unread.behindTransactions().isEmpty() ? settledUntilMicros(slots, rows) : Long.MIN_VALUE,
+                options.wholeTable());
+        Tally tally = comparison.evaluate(settlement, topics.lanes());
+        List<String> notes = new Notes(options, rows, tally).all(scope, slots, retention.doubted(), comparison);
+        notes.addAll(unread.notes());
+        // An event of one table looks like the redrive of another table's dead letter with the same id.
+        boolean ambiguous = rows.idsMayClash() && tally.sentAgain() > 0;
+        return new VerifyResult(
+                rows.tableNames(),
+                tally,
+                topics.records(),
+                comparison.withoutId(),
+                topics.names(),
+                slots,
+                rows.order(),
+                unread.isNothing() && rows.absentTypes().isEmpty() && !ordersNothing(tally) && !ambiguous,
+                notes);
+    }
+
+    private static boolean missesOrIsLate(Tally tally) {
+        return tally.count(Kind.LOST) + tally.count(Kind.NOT_RETAINED) + tally.count(Kind.OUT_OF_ORDER) > 0;
+    }
+
+    /** A misspelt pointer in {@code --order-by}, or one to what never changes, would be clean for ever. */
+    private boolean ordersNothing(Tally tally) {
+        return options.orderBy()
+                        .filter(order -> !(order instanceof OrderSource.None))
+                        .isPresent()
+                && tally.withoutSequence() + tally.tied() > 0
+                && tally.ordered() == 0;
+    }
+
+    private long settledUntilMicros(DeliveryState slots, RowsRead rows) {
+        return switch (slots) {
+            case RELAYED -> Long.MAX_VALUE;
+            // All but the rows that were read as unpublished: these are the relay's, whatever a slot has confirmed.
+            case CONFIRMED, RELAYING -> OutboxColumns.UNPUBLISHED - 1;
+            case BEHIND, ELSEWHERE -> Long.MIN_VALUE;
+            case MISSING -> rows.readAt().minus(options.grace()).toEpochMilli() * 1_000;
+        };
+    }
+}

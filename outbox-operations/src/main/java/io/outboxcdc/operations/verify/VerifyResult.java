@@ -1,0 +1,103 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.client.ledger.Tally;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * What the comparison came to.
+ *
+ * @param slots what the slots had confirmed
+ * @param order what the order was judged by
+ * @param complete whether all rows and aggregate types that were asked for were compared, as far as is known, all topics read to their
+ *     ends, and an order that was asked for could be judged
+ * @param notes what a person should know beside the numbers
+ */
+public record VerifyResult(
+        List<String> tables,
+        Tally tally,
+        long records,
+        long recordsWithoutId,
+        Set<String> topics,
+        DeliveryState slots,
+        OrderSource order,
+        boolean complete,
+        List<String> notes) {
+
+    /** The verdict, each with the exit code of the command. */
+    public enum Verdict {
+        /** Every row arrived as it should. */
+        CLEAN(0),
+        /** At least one fault was found. */
+        NOT_CLEAN(3),
+        /** No fault was found, and of some rows nothing can be said yet, or any more, or there were none. */
+        UNDECIDED(4);
+
+        private final int exitCode;
+
+        Verdict(int exitCode) {
+            this.exitCode = exitCode;
+        }
+
+        /** As JSON output spells it. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+
+        /** For the shell. */
+        public int exitCode() {
+            return exitCode;
+        }
+    }
+
+    /** A copy of the collections. */
+    public VerifyResult {
+        topics = Set.copyOf(topics);
+        notes = List.copyOf(notes);
+    }
+
+    /**
+     * The verdict.
+     *
+     * @param atLeastOnce whether repeats are expected, and no fault
+     */
+    public Verdict verdict(boolean atLeastOnce) {
+        for (Kind kind : Kind.values()) {
+            if (kind.isFault() && tally.count(kind) > 0 && !(atLeastOnce && kind == Kind.DUPLICATED)) {
+                return Verdict.NOT_CLEAN;
+            }
+        }
+        return doubts().isEmpty() ? Verdict.CLEAN : Verdict.UNDECIDED;
+    }
+
+    VerifyResult withNote(String note) {
+        List<String> all = new ArrayList<>(notes);
+        all.add(note);
+        return new VerifyResult(tables, tally, records, recordsWithoutId, topics, slots, order, complete, all);
+    }
+
+    /** What keeps a result without a fault from being clean, for a person. */
+    public List<String> doubts() {
+        List<String> doubts = new ArrayList<>();
+        if (tally.committed() == 0) {
+            doubts.add("there is no row to compare");
+        }
+        if (tally.count(Kind.ON_THE_WAY) > 0) {
+            doubts.add(
+                    slots == DeliveryState.MISSING
+                            ? "the slot is lost or missing, and undelivered rows need a replay"
+                            : "rows may still be on the way");
+        }
+        if (tally.count(Kind.NOT_RETAINED) > 0) {
+            doubts.add("rows are older than what the topics hold");
+        }
+        if (!complete) {
+            doubts.add("the check is incomplete (see the notes)");
+        }
+        return doubts;
+    }
+}

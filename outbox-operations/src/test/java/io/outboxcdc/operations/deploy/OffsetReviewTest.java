@@ -1,0 +1,161 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.operations.slot.SlotContext.Reader;
+import io.outboxcdc.operations.slot.SlotContext.Server;
+import io.outboxcdc.operations.slot.SlotContext.Slot;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class OffsetReviewTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "0/20, 0/20, 0/30,",
+        "0/10, 0/20, 0/30,",
+        "0/20, , 0/30,",
+        "0/20, 0/10, 0/30, OFFSET_GAP",
+        "0/20, 0/40, 0/30, OFFSET_AHEAD",
+        ", 0/20, 0/30, OFFSET_WITHOUT_SLOT",
+        ", , 0/30,",
+    })
+    void anOffsetHasToLieBetweenTheSlotAndTheServersEnd(
+            @Nullable String slot, @Nullable String offset, String end, @Nullable String problem) {
+        assertThat(problems("outbox", situation(slot, offset, end)))
+                .extracting(Finding::code)
+                .isEqualTo(Optional.ofNullable(problem).stream().toList());
+    }
+
+    /** What would break: a typo in the slot's name is told as a loss, and somebody makes a slot anew that is well. */
+    @Test
+    void theOffsetOfAConnectorThatReadsAnotherSlotSaysNothingOfThisOne() {
+        assertThat(problems("outbxo", situation(null, "0/20", "0/30"))).isEmpty();
+    }
+
+    @Test
+    void aGapIsToldWithItsSizeAndWhatToDo() {
+        assertThat(problems("outbox", situation("0/3000", "0/1000", "0/4000")))
+                .singleElement()
+                .asString()
+                .contains("offset 0/1000", "has confirmed 0/3000", "8.0 kB", "outboxctl slot recover")
+                .doesNotContain("DELETE");
+    }
+
+    /** As after a restore, once the new server's WAL has come as far as the old one's. */
+    @Test
+    void anOffsetBeyondASlotThatNobodyHasReadIsThatOfAnotherSlot() {
+        assertThat(problems("outbox", situation("0/1000", "0/3000", "0/4000", "0/1000")))
+                .singleElement()
+                .asString()
+                .contains(
+                        "[OFFSET_OF_ANOTHER_SLOT]",
+                        "offset 0/3000",
+                        "registered at 0/1000",
+                        "DELETE /connectors/orders");
+        assertThat(problems("outbox", situation("0/1000", "0/1000", "0/4000", "0/1000")))
+                .isEmpty();
+        assertThat(problems("outbox", situation("0/2000", "0/3000", "0/4000", "0/1000")))
+                .as("the slot was read")
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OutboxConnector, 1, 0/20,",
+        "OutboxConnector, 1, 0/50, OFFSET_GAP",
+        "OutboxConnector, 2, 0/20, OFFSET_AHEAD",
+        "OutboxConnector, , 0/20, OFFSET_AHEAD",
+        "PostgresConnector, 1, 0/20, OFFSET_AHEAD"
+    })
+    void anOffsetOfAnEarlierTimelineIsLeftToATaskThatChecksIt(
+            String plugin, @Nullable Integer timeline, String slot, @Nullable String code) {
+        Optional<Lsn> at = Optional.of(Lsn.parse("0/40"));
+        StoredOffset offset = new StoredOffset(
+                at,
+                at,
+                at,
+                Optional.empty(),
+                Optional.ofNullable(timeline),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+        Reader reader = new Reader(
+                "orders",
+                "STOPPED",
+                0,
+                "outbox",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(offset));
+        SlotContext promoted = situation(slot, null, slot);
+        Pipeline pipeline = Pipeline.of(Map.of("slot.name", "outbox", "connector.class", plugin));
+
+        assertThat(OffsetReview.problems(
+                        pipeline, new SlotContext(promoted.server(), promoted.slot(), Optional.of(reader)), 2))
+                .extracting(Finding::code)
+                .isEqualTo(Optional.ofNullable(code).stream().toList());
+    }
+
+    private static List<Finding> problems(String slot, SlotContext situation) {
+        return OffsetReview.problems(Pipeline.of(Map.of("slot.name", slot)), situation, 1);
+    }
+
+    private static SlotContext situation(@Nullable String slot, @Nullable String offset, String end) {
+        return situation(slot, offset, end, null);
+    }
+
+    private static SlotContext situation(
+            @Nullable String slot, @Nullable String offset, String end, @Nullable String registered) {
+        Server server = new Server(
+                "1",
+                "shop",
+                false,
+                18,
+                Lsn.parse(end),
+                1,
+                true,
+                List.of(),
+                Optional.empty(),
+                Optional.ofNullable(registered).map(Lsn::parse),
+                false);
+        Optional<Slot> found = Optional.ofNullable(slot)
+                .map(Lsn::parse)
+                .map(confirmed -> new Slot(
+                        true,
+                        "shop",
+                        Optional.empty(),
+                        false,
+                        false,
+                        false,
+                        Optional.of(confirmed),
+                        Optional.of(confirmed)));
+        Optional<StoredOffset> stored = Optional.ofNullable(offset)
+                .map(Lsn::parse)
+                .map(position -> new StoredOffset(Optional.of(position), Optional.empty(), Optional.empty()));
+        return new SlotContext(
+                server,
+                found,
+                Optional.of(new Reader(
+                        "orders",
+                        "RUNNING",
+                        1,
+                        "outbox",
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        stored)));
+    }
+}

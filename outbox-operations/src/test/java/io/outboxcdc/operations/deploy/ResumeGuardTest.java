@@ -1,0 +1,86 @@
+package io.outboxcdc.operations.deploy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.operations.OperationException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** A worker with prepared answers. What would break: a failed deployment leaves a connector stopped, and nobody knows. */
+class ResumeGuardTest {
+
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private volatile int answerToResume = 202;
+    private HttpServer worker;
+    private ConnectClient connect;
+
+    @BeforeEach
+    void start() throws IOException {
+        worker = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        worker.createContext("/", exchange -> {
+            String path = exchange.getRequestURI().getPath();
+            requests.add(path);
+            exchange.sendResponseHeaders(
+                    path.endsWith("/resume") ? answerToResume : path.endsWith("/status") ? 404 : 204, -1);
+            exchange.close();
+        });
+        worker.start();
+        connect = new ConnectClient(
+                URI.create("http://127.0.0.1:" + worker.getAddress().getPort()),
+                Optional.empty(),
+                Optional.empty(),
+                ConnectClient.CHANGE_TIMEOUT);
+    }
+
+    @AfterEach
+    void stop() {
+        worker.stop(0);
+    }
+
+    @Test
+    void aConnectorThatWasStoppedIsStartedWhenTheChangeFails() {
+        assertThatThrownBy(() -> change("offsets cannot be read")).hasMessage("offsets cannot be read");
+
+        assertThat(requests).last().isEqualTo("/connectors/orders/resume");
+    }
+
+    @Test
+    void oneThatCannotBeStartedIsNamedBesideWhatFailed() {
+        answerToResume = 500;
+
+        assertThatThrownBy(() -> change("offsets cannot be read"))
+                .hasMessage("offsets cannot be read")
+                .satisfies(failure -> assertThat(failure.getSuppressed())
+                        .singleElement()
+                        .asString()
+                        .contains("connector orders is stopped", "PUT /connectors/orders/resume"));
+    }
+
+    @Test
+    void oneThatGoesOnIsLeftAlone() {
+        try (ResumeGuard connector = new ResumeGuard(connect, "orders", true)) {
+            connector.resume();
+        }
+
+        assertThat(requests).containsExactly("/connectors/orders/resume");
+    }
+
+    private void change(String failure) {
+        try (ResumeGuard connector = new ResumeGuard(connect, "orders", false)) {
+            connector.stop();
+            throw new OperationException(failure);
+        }
+    }
+}

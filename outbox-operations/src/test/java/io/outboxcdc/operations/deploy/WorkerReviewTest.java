@@ -1,0 +1,96 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.check.Finding;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class WorkerReviewTest {
+
+    private static final Set<String> KNOWN = Set.of("slot.name", "tasks.max", "transforms", "converters");
+
+    @Test
+    void anUnknownSettingIsToldWithTheNearestName() {
+        assertThat(WorkerReview.problems(Map.of("slot.nmae", "x"), new ConfigCheck(KNOWN, Map.of())))
+                .singleElement()
+                .hasToString("[slot.nmae] unknown setting slot.nmae: Kafka Connect ignores it."
+                        + " To do: Did you mean slot.name?");
+    }
+
+    @Test
+    void aMisspeltNameIsMeantUnlessItIsAcceptedOrTheRightOneIsThereToo() {
+        ConfigCheck check = new ConfigCheck(KNOWN, Map.of());
+
+        assertThat(WorkerReview.asMeant(Map.of("slot.nmae", "x"), check, Set.of()))
+                .containsEntry("slot.name", "x");
+        assertThat(WorkerReview.asMeant(Map.of("slot.nmae", "x", "slot.name", "y"), check, Set.of()))
+                .containsEntry("slot.name", "y");
+        assertThat(WorkerReview.asMeant(Map.of("slot.nmae", "x"), check, Set.of("slot.nmae")))
+                .as("accepted, and so without effect")
+                .doesNotContainKey("slot.name");
+    }
+
+    /** Debezium blames the host's name for every connection that fails. */
+    @Test
+    void aRefusedLoginIsToldAsOne() {
+        ConfigCheck check = new ConfigCheck(
+                Set.of("database.hostname"),
+                Map.of("database.hostname", List.of("FATAL: password authentication failed for user \"cdc\"")));
+
+        assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
+                .singleElement()
+                .extracting(Finding::fix)
+                .asString()
+                .contains("database.password");
+    }
+
+    @Test
+    void settingsThatAreHandedOnAreNotUnknown() {
+        Map<String, String> settings = Map.of(
+                "topic.creation.default.partitions",
+                "1",
+                "driver.socketTimeout",
+                "10",
+                "topic.heartbeat.prefix",
+                "beat",
+                "database.connectTimeout",
+                "5",
+                "value.converter.schema.registry.url",
+                "x",
+                "converters",
+                "isbn, money",
+                "money.type",
+                "x.Money");
+
+        assertThat(WorkerReview.problems(settings, new ConfigCheck(KNOWN, Map.of())))
+                .isEmpty();
+    }
+
+    @Test
+    void ofAClassThatIsNotThereOnlyTheClassIsAProblem() {
+        Map<String, String> settings =
+                Map.of("transforms.outbox.type", "x.Router", "transforms.outbox.route.by.field", "y");
+        ConfigCheck check = new ConfigCheck(
+                Set.of("transforms.outbox.type"),
+                Map.of("transforms.outbox.type", List.of("Class x.Router not found")));
+
+        assertThat(WorkerReview.problems(settings, check))
+                .extracting(Finding::code)
+                .containsExactly("transforms.outbox.type");
+    }
+
+    @Test
+    void anUnknownSettingThatIsAlreadyDeployedBlocksOnlyInATransform() {
+        Map<String, String> settings = Map.of("table.whitelist", "x", "transforms.outbox.old", "x");
+
+        assertThat(WorkerReview.problems(settings, new ConfigCheck(KNOWN, Map.of()), settings.keySet()))
+                .hasSize(2)
+                .filteredOn(Finding::blocksDeployment)
+                .extracting(Finding::code)
+                .containsExactly("transforms.outbox.old");
+    }
+}

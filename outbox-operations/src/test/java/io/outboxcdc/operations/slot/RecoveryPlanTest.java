@@ -1,0 +1,144 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.operations.replay.SideEffects;
+import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
+import io.outboxcdc.operations.slot.RecoveryFacts.OffsetStatus;
+import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
+import io.outboxcdc.operations.slot.RecoveryPlan.Action;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class RecoveryPlanTest {
+    private static final Duration PAUSE = Duration.ofSeconds(10);
+    private static final RecoveryFacts LOST =
+            new RecoveryFacts(SlotStatus.GONE, OffsetStatus.GAP, ConnectorStatus.FAILED, false, "");
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # slot,      offset,        connector,   pending, action, by hand, unattended
+            ACTIVE,      COVERED,       RUNNING,     false, NONE,     true,  true
+            ACTIVE,      COVERED,       RUNNING,     true,  REPLAY,   true,  true
+            ACTIVE,      OTHER_HISTORY, RUNNING,     false, REPLAY,   true,  true
+            IDLE,        COVERED,       RUNNING,     false, RESTART,  true,  false
+            IDLE,        COVERED,       FAILED,      false, RESTART,  true,  false
+            IDLE,        COVERED,       STOPPED,     false, RESUME,   true,  false
+            IDLE,        COVERED,       INTERRUPTED, false, RESUME,   true,  true
+            IDLE,        COVERED,       FAILED,      true,  REPLAY,   true,  true
+            IDLE,        GAP,           FAILED,      false, REPLAY,   true,  true
+            IDLE,        GAP,           INTERRUPTED, true,  REPLAY,   true,  true
+            IDLE,        OTHER_HISTORY, FAILED,      false, REPLAY,   true,  true
+            IDLE,        OTHER_SYSTEM,  FAILED,      false, REPLAY,   true,  false
+            GONE,        GAP,           FAILED,      false, RECREATE, true,  true
+            GONE,        GAP,           STOPPED,     true,  RECREATE, true,  false
+            GONE,        GAP,           RUNNING,     false, RECREATE, true,  false
+            GONE,        OTHER_HISTORY, FAILED,      false, RECREATE, true,  true
+            GONE,        OTHER_HISTORY, RUNNING,     false, RECREATE, false, false
+            GONE,        OTHER_SYSTEM,  RUNNING,     false, RECREATE, false, false
+            UNDECODABLE, COVERED,       FAILED,      true,  RECREATE, false, false
+            """)
+    void theFactsDecideTheActionAndWhoMayTakeIt(
+            SlotStatus slot,
+            OffsetStatus offset,
+            ConnectorStatus connector,
+            boolean pending,
+            Action action,
+            boolean byHand,
+            boolean unattended) {
+        RecoveryFacts facts = new RecoveryFacts(slot, offset, connector, pending, "");
+
+        assertThat(RecoveryPlan.of(facts, options(false, false)).action()).isEqualTo(action);
+        assertThat(RecoveryPlan.of(facts, options(false, false)).refusals().isEmpty())
+                .isEqualTo(byHand);
+        assertThat(RecoveryPlan.of(facts, options(false, true)).refusals().isEmpty())
+                .isEqualTo(unattended);
+    }
+
+    /** The slot was registered at 100, and the WAL of server 7 ends at 900. */
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # slot, offset, its server, task failure, result
+            200, 200, 7, '',                       COVERED
+            200, 300,  , '',                       COVERED
+            100,    ,  , '',                       COVERED
+            200,    ,  , '',                       GAP
+            301, 300, 7, '',                       GAP
+            200, 300, 7, OFFSET_GAP,               GAP
+            200, 300, 7, SLOT_MISSING,             GAP
+            200, 901, 7, '',                       OTHER_HISTORY
+            200, 300, 7, OFFSET_OF_ANOTHER_SERVER, OTHER_HISTORY
+            200, 300, 8, '',                       OTHER_SYSTEM
+            """)
+    void theOffsetIsComparedWithTheSlotAndTheServer(
+            long confirmed, @Nullable Long offset, @Nullable String system, String failure, OffsetStatus expected) {
+        Optional<Lsn> position = Optional.of(new Lsn(confirmed));
+        Optional<Lsn> stored = Optional.ofNullable(offset).map(Lsn::new);
+        SlotContext found = new SlotContext(
+                new SlotContext.Server(
+                        "7",
+                        "shop",
+                        false,
+                        18,
+                        new Lsn(900),
+                        1,
+                        true,
+                        List.of(),
+                        Optional.empty(),
+                        Optional.of(new Lsn(100)),
+                        false),
+                Optional.of(
+                        new SlotContext.Slot(true, "shop", Optional.empty(), false, true, false, position, position)),
+                Optional.of(new SlotContext.Reader(
+                        "outbox",
+                        "RUNNING",
+                        1,
+                        "outbox",
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        stored.map(each -> new StoredOffset(stored, stored, stored)))));
+
+        assertThat(RecoveryFacts.of(found, ConnectorStatus.FAILED, failure, Optional.ofNullable(system))
+                        .offset())
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false, 1", "true, false, 0", "false, true, 1", "true, true, 1"})
+    void onlyAnOperatorAcceptsALossAndNobodyABlocker(boolean acceptLoss, boolean unattended, int refusals) {
+        RecoveryPlan plan = RecoveryPlan.of(LOST, options(acceptLoss, unattended));
+
+        assertThat(plan.withRisks(List.of(), List.of("loss")).refusals()).hasSize(refusals);
+        assertThat(plan.withRisks(List.of("blocker"), List.of()).refusals()).containsExactly("blocker");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, , 0", "1, , 1", "1, SKIP, 0", "1, REPLAY, 0"})
+    void recordsThatKafkaMayHaveRemovedNeedTheirOwnConsent(
+            long uncertain, RecoveryOptions.@Nullable Removed choice, int refusals) {
+        RecoveryOptions options =
+                new RecoveryOptions(Optional.empty(), true, Optional.ofNullable(choice), PAUSE, false);
+        SlotReplay.Rehearsal rehearsal = new SlotReplay.Rehearsal(
+                10,
+                0,
+                List.of(),
+                true,
+                new RemovedRecords.Counts(100, uncertain),
+                new SideEffects(List.of(), List.of()));
+
+        assertThat(RecoveryPlan.of(LOST, options).withRehearsal(rehearsal).refusals())
+                .hasSize(refusals);
+    }
+
+    private static RecoveryOptions options(boolean acceptLoss, boolean unattended) {
+        return new RecoveryOptions(Optional.empty(), acceptLoss, Optional.empty(), PAUSE, unattended);
+    }
+}

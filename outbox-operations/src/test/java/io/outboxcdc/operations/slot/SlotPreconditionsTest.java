@@ -1,0 +1,109 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.operations.slot.SlotContext.Reader;
+import io.outboxcdc.operations.slot.SlotContext.Server;
+import io.outboxcdc.operations.slot.SlotContext.Slot;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: by the offset of a connector that reads something else, a slot is moved past events that nobody has got. */
+class SlotPreconditionsTest {
+
+    private static final Lsn CONFIRMED = new Lsn(100);
+    private static final Lsn OFFSET = new Lsn(200);
+    private static final Lsn END = new Lsn(300);
+
+    @Test
+    void aStoppedConnectorOfTheSlotMayBeFollowed() {
+        assertThat(problems("shop", OFFSET)).isEmpty();
+    }
+
+    @Test
+    void theOffsetOfAConnectorOfAnotherDatabaseSaysNothing() {
+        assertThat(problems("billing", OFFSET)).singleElement().asString().contains("reads database billing, not shop");
+    }
+
+    @Test
+    void anOffsetBeyondTheWalIsOfAnotherServer() {
+        assertThat(problems("shop", new Lsn(301))).singleElement().asString().contains("it reads another server");
+    }
+
+    /** What would break: upkeep takes what was given up for delivered, and removes it before anybody has sent it again. */
+    @Test
+    void whoeverGivesUpEventsMustBeAbleToKeepUpkeepFromThem() {
+        Loss loss = new Loss(1, Optional.empty(), "nobody has counted them");
+
+        assertThat(problems(server(false), "shop", OFFSET, loss))
+                .singleElement()
+                .asString()
+                .contains("cannot update the slot registry");
+        assertThat(problems(server(true), "shop", OFFSET, loss)).isEmpty();
+        assertThat(problems(server(false), "shop", OFFSET, Loss.NONE)).isEmpty();
+    }
+
+    /** What would break: the former slot is gone, and the new one waits for what nobody ends. */
+    @Test
+    void aForgottenPreparedTransactionIsNamedBeforeASlotIsMadeAnew() {
+        SlotContext found = new SlotContext(server(true, List.of("transfer-7")), Optional.empty(), Optional.empty());
+
+        assertThat(SlotPreconditions.problems("outbox", found, new SlotOperation.Recreate(Optional.empty()), Loss.NONE))
+                .singleElement()
+                .asString()
+                .contains("transfer-7", "ROLLBACK PREPARED");
+        assertThat(SlotPreconditions.problems(
+                        "outbox",
+                        new SlotContext(server(true), Optional.empty(), Optional.empty()),
+                        new SlotOperation.Recreate(Optional.empty()),
+                        Loss.NONE))
+                .isEmpty();
+    }
+
+    private static Server server(boolean mayRegister) {
+        return server(mayRegister, List.of());
+    }
+
+    private static Server server(boolean mayRegister, List<String> prepared) {
+        return new Server(
+                "7",
+                "shop",
+                false,
+                18,
+                END,
+                1,
+                mayRegister,
+                prepared,
+                Optional.of("outbox"),
+                Optional.of(CONFIRMED),
+                false);
+    }
+
+    private static List<String> problems(String database, Lsn offset) {
+        return problems(server(true), database, offset, Loss.NONE);
+    }
+
+    private static List<String> problems(Server server, String database, Lsn offset, Loss loss) {
+        Optional<Lsn> stored = Optional.of(offset);
+        Reader reader = new Reader(
+                "outbox",
+                "STOPPED",
+                0,
+                "outbox",
+                Optional.of(database),
+                Optional.of("outbox"),
+                Optional.empty(),
+                Optional.of(new StoredOffset(stored, stored, stored)));
+        Slot slot = new Slot(
+                true, "shop", Optional.empty(), false, false, false, Optional.of(CONFIRMED), Optional.of(CONFIRMED));
+        return SlotPreconditions.problems(
+                "outbox",
+                new SlotContext(server, Optional.of(slot), Optional.of(reader)),
+                new SlotOperation.Advance(OFFSET),
+                loss);
+    }
+}
