@@ -306,6 +306,6 @@ COMMENT ON COLUMN public.outbox_slot.membership_oid IS
     'OID in pg_publication_rel at the last maintenance run. A change means that table outbox_oid left the publication.';
 COMMENT ON COLUMN public.outbox_slot.delivered_lsn IS
     'How far the connector had delivered when it last started or stopped. Void unless delivered_at is after registered_at.';
-COMMENT ON TABLE public.outbox_slot_log IS 'Audit log of outboxctl slot operations: advance, drop and recreate.';
+COMMENT ON TABLE public.outbox_slot_log IS 'Audit log of outboxctl slot operations.';
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -403,7 +403,7 @@ class SlotMonitorIT {
 
     /** What would break: the alert ends and all is green, while the events that the slot had not delivered are in no topic. */
     @Test
-    void aSlotThatTheConnectorMakesInPlaceOfAMissingOneLeavesAGap() throws SQLException {
+    void aSlotCreatedInPlaceOfAMissingOneLeavesAGap() throws SQLException {
         watched.connect().stop(OutboxPipeline.CONNECTOR);
         await().atMost(SOON).until(SlotMonitorIT::nobodyReads);
         try {
@@ -412,13 +412,10 @@ class SlotMonitorIT {
             isSeenAtOnce(() -> true, "MISSING", "there is no logical slot outbox");
             watched.connect().deleteOffsets(OutboxPipeline.CONNECTOR);
 
-            watched.connect().resume(OutboxPipeline.CONNECTOR);
+            // As Debezium's own class does when it has no offset.
+            watched.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
 
-            isSeenAtOnce(
-                    () -> watched.one("SELECT count(*) FROM pg_replication_slots WHERE active")
-                            .equals("1"),
-                    "OFFSET_GAP",
-                    "dropped and recreated");
+            isSeenAtOnce(() -> true, "OFFSET_GAP", "dropped and recreated");
         } finally {
             watched.beginAnew();
         }
@@ -510,8 +507,7 @@ class SlotMonitorIT {
             isSeenAtOnce(() -> true, "OFFSET_AHEAD", "and the server's WAL ends at");
             awaitTold("firing OutboxOffsetAhead");
         } finally {
-            watched.connect().deleteOffsets(OutboxPipeline.CONNECTOR);
-            watched.connect().resume(OutboxPipeline.CONNECTOR);
+            watched.beginAnew();
         }
     }
 
@@ -537,8 +533,7 @@ class SlotMonitorIT {
             }
         } finally {
             watched.pipeline().stack().connectProcess().thaw();
-            watched.connect().deleteOffsets(OutboxPipeline.CONNECTOR);
-            watched.connect().resume(OutboxPipeline.CONNECTOR);
+            watched.beginAnew();
         }
     }
 

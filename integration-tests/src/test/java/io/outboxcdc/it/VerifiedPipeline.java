@@ -83,8 +83,7 @@ abstract class VerifiedPipeline {
 
     /**
      * Rows that the connector never sees: while it is stopped the slot is moved over them and its offsets are forgotten.
-     * With its offsets kept it would go on without a word as long as the slot holds the WAL from there on, and fail
-     * otherwise.
+     * The task accepts that only because the slot is registered there.
      */
     static List<String> insertBehindTheSlot(String aggregateType, int rows) throws Exception {
         pipeline.stack().connect().stop(OutboxPipeline.CONNECTOR);
@@ -94,6 +93,7 @@ abstract class VerifiedPipeline {
             ids.add(outbox.insert(OutboxRow.of(aggregateType)).toString());
         }
         outbox.execute("SELECT pg_replication_slot_advance('outbox', pg_current_wal_lsn())");
+        outbox.execute("UPDATE outbox_slot SET registered_lsn = pg_current_wal_lsn()");
         pipeline.stack().connect().deleteOffsets(OutboxPipeline.CONNECTOR);
         pipeline.stack().connect().delete(OutboxPipeline.CONNECTOR);
         pipeline.deployConnector();

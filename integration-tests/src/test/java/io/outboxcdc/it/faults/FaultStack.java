@@ -4,9 +4,9 @@ import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.client.ledger.Aggregate;
+import io.outboxcdc.it.Shell;
 import io.outboxcdc.it.TestHome;
 import io.outboxcdc.it.VerifyRun;
-import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStart;
 import io.outboxcdc.stack.DeliverySign;
 import io.outboxcdc.stack.GivenDatabaseConsent;
@@ -205,12 +205,17 @@ final class FaultStack implements AutoCloseable {
                     Lsn.parse(text("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = 'outbox'"));
             Optional<Lsn> offset = storedOffset(offsets);
             boolean behind = offset.filter(confirmed::isAfter).isPresent();
-            ConnectRest connect = asked.rest();
             if (behind && isNoticed.call()) {
                 System.out.println("The offset went back to " + offset.get() + ", and the slot stands at " + confirmed);
-                connect.stop(OutboxPipeline.CONNECTOR);
-                connect.deleteOffsets(OutboxPipeline.CONNECTOR);
-                connect.resume(OutboxPipeline.CONNECTOR);
+                Shell.run(
+                        "./outboxctl slot recover --yes --wait=2m",
+                        Map.of(
+                                "JDBC_URL",
+                                stack().postgres().jdbcUrl(),
+                                "CONNECT_URL",
+                                asked.url().toString(),
+                                "KAFKA_BOOTSTRAP_SERVERS",
+                                stack().bootstrapServers()));
             }
             return offset.isPresent() && !behind;
         });

@@ -43,7 +43,7 @@ class WokenWorkerIT {
 
     /** Nothing fences it here: it may store an offset that its successor had left behind, and only the monitor tells that its task has failed at it. */
     @Test
-    void withAtLeastOnceItGoesOnAtTheLatestWhenItsOldOffsetIsDeleted() throws Exception {
+    void withAtLeastOnceItResumesAtTheLatestAfterARecovery() throws Exception {
         try (FaultStack stack = FaultStack.start(Profile.AT_LEAST_ONCE, new StackSize(1, 2))) {
             StackWorker sleeper = stack.workerOfTheTask();
 
