@@ -47,7 +47,7 @@ class RelayLimitsIT {
                     .with("outbox.polling", "on")
                     .applyTo(connection);
         }
-        execute("DROP SCHEMA public CASCADE; ALTER TABLE public.outbox DROP CONSTRAINT outbox_event_legal;"
+        execute("DROP SCHEMA public CASCADE; ALTER TABLE " + TABLE.sql() + " DROP CONSTRAINT outbox_event_legal;"
                 + " ALTER ROLE billing_outbox_relay PASSWORD '" + RelayStack.PASSWORD + "'");
         relay = stack.relay("billing", Map.of("table", TABLE.toString(), "jdbc.user", "billing_outbox_relay"))
                 .awaitReady();
@@ -82,25 +82,25 @@ class RelayLimitsIT {
     @Test
     void theRelayIsNotReadyWhileAShardKeepsFailing() throws Exception {
         await().atMost(SOON).until(() -> relay.get("health/ready").statusCode() == 200);
-        execute("REVOKE UPDATE ON public.outbox FROM billing_outbox_relay");
+        execute("REVOKE UPDATE ON " + TABLE.sql() + " FROM billing_outbox_relay");
         UUID event = insert("'7'", "'{}'");
 
         await().atMost(SOON).until(() -> relay.get("health/ready").statusCode() == 503);
         assertThat(relay.get("health/ready").body()).contains("shards");
 
-        execute("GRANT UPDATE (published_at, attempts) ON public.outbox TO billing_outbox_relay");
+        execute("GRANT UPDATE (published_at, attempts) ON " + TABLE.sql() + " TO billing_outbox_relay");
         await().atMost(SOON).until(() -> relay.get("health/ready").statusCode() == 200);
         topics.await("outbox.event.Invoice", event, SOON);
     }
 
     private static UUID insert(String key, String payload) throws SQLException {
         UUID id = UUID.randomUUID();
-        execute("INSERT INTO public.outbox (id, aggregate_type, aggregate_id, payload) VALUES ('%s', 'Invoice', %s, %s)"
-                .formatted(id, key, payload));
+        execute("INSERT INTO %s (id, aggregate_type, aggregate_id, payload) VALUES ('%s', 'Invoice', %s, %s)"
+                .formatted(TABLE.sql(), id, key, payload));
         return id;
     }
 
     private static void execute(String sql) throws SQLException {
-        stack.outbox().execute(TABLE.rewriteOutbox(sql));
+        stack.outbox().execute(sql);
     }
 }

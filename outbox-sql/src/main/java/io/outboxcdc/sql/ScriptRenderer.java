@@ -67,7 +67,7 @@ final class ScriptRenderer {
         String found = name.group();
         TableName table = isInbox ? names.inbox() : names.outbox();
         if (name.group("qualified") != null) {
-            return isInbox ? table.rewriteInbox(found) : table.rewriteOutbox(found);
+            return table.replaceStandardNames(found, isInbox);
         }
         if (name.group("schema") != null) {
             return TableName.quote(table.schema());

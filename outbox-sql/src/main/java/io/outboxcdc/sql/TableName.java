@@ -85,12 +85,12 @@ public record TableName(String schema, String table) {
      * lock key {@code 'outbox upkeep'}.
      */
     public String rewriteOutbox(String sql) {
-        return equals(OUTBOX) ? sql : rewrite(OUTBOX_REFERENCE.matcher(sql));
+        return replaceStandardNames(sql, false);
     }
 
     /** Like {@link #rewriteOutbox}, for {@code public.inbox} and {@code public.inbox_*}. */
     public String rewriteInbox(String sql) {
-        return equals(INBOX) ? sql : rewrite(INBOX_REFERENCE.matcher(sql));
+        return replaceStandardNames(sql, true);
     }
 
     /** The name for messages and configuration files; {@link #parse} reads it back. Use {@link #sql} in statements. */
@@ -114,7 +114,12 @@ public record TableName(String schema, String table) {
         return parts;
     }
 
-    private String rewrite(Matcher reference) {
+    /** For the installation scripts, which are plain SQL without placeholders. */
+    String replaceStandardNames(String sql, boolean isInbox) {
+        if (equals(isInbox ? INBOX : OUTBOX)) {
+            return sql;
+        }
+        Matcher reference = (isInbox ? INBOX_REFERENCE : OUTBOX_REFERENCE).matcher(sql);
         return reference.replaceAll(match -> Matcher.quoteReplacement(replacement(reference)));
     }
 

@@ -36,6 +36,7 @@ class NamesTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation")
     void rewritingEscapesForIdentifiersLiteralsAndFormats() {
         assertThat(new TableName("5%", "o'$1")
                         .rewriteOutbox("public.outbox 'public.outbox_slot' 'public.%I' public.outboxes"))

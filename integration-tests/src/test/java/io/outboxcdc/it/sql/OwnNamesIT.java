@@ -64,16 +64,17 @@ class OwnNamesIT extends EachPostgresVersion {
                 .only("migrations/outbox_to_partitions_1_prepare.sql", "migrations/outbox_to_partitions_2_swap.sql"));
         append(database, "postgres", OUTBOX);
         database.run(
-                OUTBOX.rewriteOutbox("UPDATE public.outbox_partition SET range_to = now() - interval '30 days'"
-                        + " WHERE partition_name = (SELECT min(partition_name) FROM public.outbox_partition)"),
-                OUTBOX.rewriteOutbox("UPDATE public.outbox_upkeep SET partition_by = NULL"));
+                """
+                UPDATE %1$s SET range_to = now() - interval '30 days'
+                WHERE partition_name = (SELECT min(partition_name) FROM %1$s)""".formatted(OUTBOX.related("partition").sql()),
+                "UPDATE " + OUTBOX.related("upkeep").sql() + " SET partition_by = NULL");
 
         List<String> sealed = Upkeep.objects(maintain(), UpkeepStep.Kind.SEALED);
 
         assertThat(sealed).singleElement().asString().matches("order_\\d{8}");
         assertThat(consumeSlot("billing_outbox")).isEqualTo("1");
         assertThat(Upkeep.objects(maintain(), UpkeepStep.Kind.DROPPED)).isEqualTo(sealed);
-        database.run(OUTBOX.rewriteOutbox("CALL public.outbox_maintain()"));
+        database.run("CALL " + OUTBOX.related("maintain").sql() + "()");
     }
 
     @Test

@@ -28,38 +28,35 @@ final class DueLanes {
      */
     private static final String LOCK_NEW = """
             WITH RECURSIVE newcomer AS (
-                (SELECT seq, lane FROM public.inbox_message
+                (SELECT seq, lane FROM %1$s
                     WHERE consumer = ? AND attempts = 0 AND lane > ? AND lane <= ? ORDER BY lane, seq LIMIT 1)
                 UNION ALL
                 SELECT next.seq, next.lane FROM newcomer CROSS JOIN LATERAL (
-                    SELECT seq, lane FROM public.inbox_message
+                    SELECT seq, lane FROM %1$s
                     WHERE consumer = ? AND attempts = 0 AND lane > newcomer.lane AND lane <= ?
                     ORDER BY lane, seq LIMIT 1) AS next)
-            SELECT m.lane FROM newcomer JOIN public.inbox_message m ON m.seq = newcomer.seq
+            SELECT m.lane FROM newcomer JOIN %1$s m ON m.seq = newcomer.seq
             WHERE m.state = 'waiting' AND m.attempts < 1
-                AND newcomer.seq = (SELECT seq FROM public.inbox_message
+                AND newcomer.seq = (SELECT seq FROM %1$s
                     WHERE consumer = ? AND lane BETWEEN newcomer.lane AND newcomer.lane ORDER BY lane, seq LIMIT 1)
             LIMIT ? FOR UPDATE OF m SKIP LOCKED""";
 
     private static final String LOCK_FAILED = """
-            SELECT lane FROM public.inbox_message AS failed
+            SELECT lane FROM %1$s AS failed
             WHERE consumer = ? AND state = 'waiting' AND attempts > 0
-                AND next_attempt_at %s now() + ? * interval '1 millisecond'
-                AND seq = (SELECT first.seq FROM public.inbox_message AS first
+                AND next_attempt_at %2$s now() + ? * interval '1 millisecond'
+                AND seq = (SELECT first.seq FROM %1$s AS first
                     WHERE first.consumer = failed.consumer AND first.lane BETWEEN failed.lane AND failed.lane
                     ORDER BY first.lane, first.seq LIMIT 1)
             ORDER BY next_attempt_at LIMIT ? FOR UPDATE OF failed SKIP LOCKED""";
 
-    private static final String LOCK_FAILED_UNTIL = LOCK_FAILED.formatted("<=");
-    private static final String LOCK_FAILED_BEYOND = LOCK_FAILED.formatted(">");
-
     private final String consumer;
-    private final TableName table;
+    private final String messageTable;
     private final long longestDelayMillis;
 
     DueLanes(String consumer, RetryPolicy retry, TableName table) {
         this.consumer = consumer;
-        this.table = table;
+        this.messageTable = table.related("message").sql();
         this.longestDelayMillis = retry.longestDelayMillis();
     }
 
@@ -73,7 +70,7 @@ final class DueLanes {
     }
 
     private List<UUID> lockNew(Connection connection, UUID after, UUID upTo, int most) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(LOCK_NEW))) {
+        try (PreparedStatement statement = connection.prepareStatement(LOCK_NEW.formatted(messageTable))) {
             statement.setString(1, consumer);
             statement.setObject(2, after);
             statement.setObject(3, upTo);
@@ -90,15 +87,16 @@ final class DueLanes {
      * the database's clock was set back.
      */
     List<UUID> lockFailed(Connection connection, int most) throws SQLException {
-        List<UUID> locked = new ArrayList<>(lockFailed(connection, LOCK_FAILED_UNTIL, 0, most));
+        List<UUID> locked = new ArrayList<>(lockFailed(connection, "<=", 0, most));
         if (locked.size() < most) {
-            locked.addAll(lockFailed(connection, LOCK_FAILED_BEYOND, longestDelayMillis, most - locked.size()));
+            locked.addAll(lockFailed(connection, ">", longestDelayMillis, most - locked.size()));
         }
         return locked;
     }
 
-    private List<UUID> lockFailed(Connection connection, String sql, long millis, int most) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(sql))) {
+    private List<UUID> lockFailed(Connection connection, String comparison, long millis, int most) throws SQLException {
+        try (PreparedStatement statement =
+                connection.prepareStatement(LOCK_FAILED.formatted(messageTable, comparison))) {
             statement.setString(1, consumer);
             statement.setLong(2, millis);
             statement.setInt(3, most);

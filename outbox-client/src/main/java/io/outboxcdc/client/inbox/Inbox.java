@@ -28,13 +28,13 @@ public final class Inbox {
                 ELSE true END""";
 
     private static final String CLAIM =
-            "INSERT INTO public.inbox (consumer, message_id) SELECT ?, ? WHERE " + ON_DISK + " ON CONFLICT DO NOTHING";
+            "INSERT INTO %s (consumer, message_id) SELECT ?, ? WHERE %s ON CONFLICT DO NOTHING";
 
     /** Sorted, so that two batches with the same messages wait for each other in one direction only. */
     private static final String CLAIM_ALL = """
-            INSERT INTO public.inbox (consumer, message_id)
+            INSERT INTO %s (consumer, message_id)
             SELECT ?, id FROM unnest(?::text[]) AS id WHERE %s ORDER BY id
-            ON CONFLICT DO NOTHING RETURNING message_id""".formatted(ON_DISK);
+            ON CONFLICT DO NOTHING RETURNING message_id""";
 
     private final String consumer;
     private final TableName table;
@@ -81,7 +81,7 @@ public final class Inbox {
      */
     public boolean claim(Connection connection, String messageId) throws SQLException {
         requireTransaction(connection);
-        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(CLAIM))) {
+        try (PreparedStatement statement = connection.prepareStatement(CLAIM.formatted(table.sql(), ON_DISK))) {
             statement.setString(1, consumer);
             statement.setString(2, messageId);
             return statement.executeUpdate() == 1;
@@ -102,7 +102,7 @@ public final class Inbox {
             return claimed;
         }
         Set<String> all = new HashSet<>(messageIds);
-        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(CLAIM_ALL))) {
+        try (PreparedStatement statement = connection.prepareStatement(CLAIM_ALL.formatted(table.sql(), ON_DISK))) {
             statement.setString(1, consumer);
             statement.setArray(2, connection.createArrayOf("text", messageIds.toArray()));
             try (ResultSet row = statement.executeQuery()) {

@@ -30,10 +30,10 @@ final class MessageStore {
 
     private static final String HELD_LANES = """
             SELECT id FROM unnest(?::uuid[]) AS asked (id)
-            WHERE EXISTS (SELECT FROM public.inbox_message WHERE consumer = ? AND lane = asked.id)""";
+            WHERE EXISTS (SELECT FROM %s WHERE consumer = ? AND lane = asked.id)""";
 
     private static final String STORE = """
-            INSERT INTO public.inbox_message (consumer, message_id, lane, topic, record_partition, record_offset,
+            INSERT INTO %s (consumer, message_id, lane, topic, record_partition, record_offset,
                 record_time, record_key, record_value, header_names, header_values, state, attempts, last_error,
                 next_attempt_at)
             VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, now() + ? * interval '1 millisecond')
@@ -51,31 +51,33 @@ final class MessageStore {
                             OR next_attempt_at > now() + ? * interval '1 millisecond') AS due,
                         message_id, topic, record_partition, record_offset, record_time, record_key, record_value,
                         header_names, header_values, coalesce(octet_length(record_value), 0)::bigint AS bytes
-                    FROM public.inbox_message WHERE consumer = ? AND lane BETWEEN locked.id AND locked.id AND seq < ?
+                    FROM %s WHERE consumer = ? AND lane BETWEEN locked.id AND locked.id AND seq < ?
                     ORDER BY lane, seq LIMIT ? FOR UPDATE) AS waiting) AS counted
             WHERE bytes_before < ? ORDER BY seq""";
 
-    private static final String REMOVE = "DELETE FROM public.inbox_message WHERE seq = ANY (?::bigint[])";
+    private static final String REMOVE = "DELETE FROM %s WHERE seq = ANY (?::bigint[])";
 
     private static final String FAIL = """
-            UPDATE public.inbox_message SET state = ?, attempts = ?, last_error = ?,
+            UPDATE %s SET state = ?, attempts = ?, last_error = ?,
                 next_attempt_at = now() + ? * interval '1 millisecond'
             WHERE seq = ?""";
 
     private final String consumer;
     private final TableName table;
+    private final String messageTable;
     private final RetryPolicy retry;
 
     MessageStore(String consumer, RetryPolicy retry, TableName table) {
         this.consumer = consumer;
         this.table = table;
+        this.messageTable = table.related("message").sql();
         this.retry = retry;
     }
 
     /** Which of these lanes have messages that wait. */
     Set<UUID> heldLanes(Connection connection, Collection<UUID> lanes) throws SQLException {
         Set<UUID> held = new HashSet<>();
-        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(HELD_LANES))) {
+        try (PreparedStatement statement = connection.prepareStatement(HELD_LANES.formatted(messageTable))) {
             statement.setArray(1, connection.createArrayOf("uuid", lanes.toArray()));
             statement.setString(2, consumer);
             try (ResultSet row = statement.executeQuery()) {
@@ -89,7 +91,7 @@ final class MessageStore {
 
     /** Puts messages at the ends of their lanes. One that is there already stays where it is. */
     void store(Connection connection, List<InboxMessage> messages) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(STORE))) {
+        try (PreparedStatement statement = connection.prepareStatement(STORE.formatted(messageTable))) {
             for (InboxMessage message : messages) {
                 bind(statement, message, 0, "waiting");
                 statement.addBatch();
@@ -100,7 +102,7 @@ final class MessageStore {
 
     /** Puts a message whose first attempt has failed at the end of its lane, which is empty. */
     void storeFailed(Connection connection, InboxMessage message, Throwable reason) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(STORE))) {
+        try (PreparedStatement statement = connection.prepareStatement(STORE.formatted(messageTable))) {
             bind(statement, message, 1, state(1, reason));
             executeWith(StackTraces.full(reason), 14, statement);
         }
@@ -136,7 +138,7 @@ final class MessageStore {
     /** The first messages of lanes, by rising seq up to an end; fewer when they are large. */
     List<StoredMessage> first(Connection connection, List<UUID> lanes, int ofEach, long end) throws SQLException {
         List<StoredMessage> messages = new ArrayList<>();
-        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(READ))) {
+        try (PreparedStatement statement = connection.prepareStatement(READ.formatted(messageTable))) {
             statement.setArray(1, connection.createArrayOf("uuid", lanes.toArray()));
             statement.setLong(2, retry.longestDelayMillis());
             statement.setString(3, consumer);
@@ -170,7 +172,7 @@ final class MessageStore {
     }
 
     void remove(Connection connection, Collection<Long> seqs) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(REMOVE))) {
+        try (PreparedStatement statement = connection.prepareStatement(REMOVE.formatted(messageTable))) {
             statement.setArray(1, connection.createArrayOf("bigint", seqs.toArray()));
             statement.executeUpdate();
         }
@@ -179,7 +181,7 @@ final class MessageStore {
     /** Notes a failed attempt at a message; returns false if it is gone. */
     boolean fail(Connection connection, StoredMessage stored, Throwable reason) throws SQLException {
         int attempts = stored.attempts() + 1;
-        try (PreparedStatement statement = connection.prepareStatement(table.rewriteInbox(FAIL))) {
+        try (PreparedStatement statement = connection.prepareStatement(FAIL.formatted(messageTable))) {
             statement.setString(1, state(attempts, reason));
             statement.setInt(2, attempts);
             statement.setLong(4, retry.delayMillis(attempts));

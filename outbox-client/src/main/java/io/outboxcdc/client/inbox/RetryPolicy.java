@@ -1,6 +1,6 @@
 package io.outboxcdc.client.inbox;
 
-import io.outboxcdc.client.internal.Backoff;
+import io.outboxcdc.sql.internal.Backoff;
 
 import java.time.Duration;
 import java.util.Optional;

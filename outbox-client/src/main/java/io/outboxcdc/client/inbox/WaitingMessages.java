@@ -19,27 +19,26 @@ public final class WaitingMessages {
     private static final String FAILED = """
             SELECT message_id, topic, record_partition, record_offset, record_time, record_key, record_value, header_names,
                 header_values, state = 'parked' AS parked, attempts, last_error
-            FROM public.inbox_message WHERE consumer = ? AND attempts > 0 ORDER BY seq LIMIT ?""";
+            FROM %s WHERE consumer = ? AND attempts > 0 ORDER BY seq LIMIT ?""";
 
     private static final String RETRY = """
-            UPDATE public.inbox_message SET state = 'waiting', attempts = 0, next_attempt_at = now()
+            UPDATE %s SET state = 'waiting', attempts = 0, next_attempt_at = now()
             WHERE consumer = ? AND message_id = ?""";
 
     private static final String RETRY_PARKED = """
-            UPDATE public.inbox_message SET state = 'waiting', attempts = 0, next_attempt_at = now()
+            UPDATE %s SET state = 'waiting', attempts = 0, next_attempt_at = now()
             WHERE consumer = ? AND state = 'parked'""";
 
-    private static final String DISCARD =
-            "DELETE FROM public.inbox_message WHERE consumer = ? AND message_id = ? AND attempts > 0";
+    private static final String DISCARD = "DELETE FROM %s WHERE consumer = ? AND message_id = ? AND attempts > 0";
 
     private final DataSource dataSource;
     private final String consumer;
-    private final TableName table;
+    private final String messageTable;
 
     private WaitingMessages(DataSource dataSource, String consumer, TableName table) {
         this.dataSource = dataSource;
         this.consumer = consumer;
-        this.table = table;
+        this.messageTable = table.related("message").sql();
     }
 
     /**
@@ -64,7 +63,8 @@ public final class WaitingMessages {
     public List<Failed> failed(int limit) throws SQLException {
         List<Failed> failed = new ArrayList<>();
         try (Transaction transaction = Transaction.begin(dataSource);
-                PreparedStatement statement = transaction.connection().prepareStatement(table.rewriteInbox(FAILED))) {
+                PreparedStatement statement =
+                        transaction.connection().prepareStatement(FAILED.formatted(messageTable))) {
             statement.setString(1, consumer);
             statement.setInt(2, limit);
             try (ResultSet row = statement.executeQuery()) {
@@ -98,7 +98,7 @@ public final class WaitingMessages {
 
     private int update(String sql, String... more) throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource);
-                PreparedStatement statement = transaction.connection().prepareStatement(table.rewriteInbox(sql))) {
+                PreparedStatement statement = transaction.connection().prepareStatement(sql.formatted(messageTable))) {
             statement.setString(1, consumer);
             for (int i = 0; i < more.length; i++) {
                 statement.setString(i + 2, more[i]);

@@ -1,6 +1,6 @@
 package io.outboxcdc.client.upkeep;
 
-import io.outboxcdc.client.internal.Backoff;
+import io.outboxcdc.sql.internal.Backoff;
 
 import java.sql.SQLException;
 

@@ -23,8 +23,6 @@ import java.util.List;
  */
 public final class OutboxUpkeep {
 
-    private static final String LOCK = "hashtextextended('outbox upkeep', 0)";
-
     /**
      * A detach waits for all transactions that have written, and one that is finished later for every query in the database that
      * began before. Writers do not wait for its lock, but for whoever wants a stronger one behind it, such as a migration.
@@ -67,7 +65,7 @@ public final class OutboxUpkeep {
     }
 
     private List<UpkeepStep> round() throws SQLException, InterruptedException {
-        if (!isTrue("SELECT pg_try_advisory_lock(" + LOCK + ")")) {
+        if (!advisory("pg_try_advisory_lock")) {
             return List.of(new UpkeepStep(Kind.KEPT, table.table(), "maintenance is already running"));
         }
         try {
@@ -76,7 +74,7 @@ public final class OutboxUpkeep {
             sealPartitions();
             LockRetry.untilItHasTheLock(this::dropPartitions);
         } finally {
-            execute(table.rewriteOutbox("SELECT pg_advisory_unlock(" + LOCK + ")"));
+            advisory("pg_advisory_unlock");
         }
         return List.copyOf(steps);
     }
@@ -85,7 +83,7 @@ public final class OutboxUpkeep {
         boolean more = true;
         while (more) {
             more = LockRetry.untilItHasTheLock(() -> read(
-                    "SELECT made, range_from, range_to FROM public.outbox_make_partitions()",
+                    sql("SELECT made, range_from, range_to FROM %s()", "make_partitions"),
                     row -> note(
                             Kind.MADE,
                             row.getString("made"),
@@ -114,12 +112,9 @@ public final class OutboxUpkeep {
     private record Batch(long deleted, @Nullable String keptBecause) {}
 
     private Batch deleteBatch() throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(
-                        table.rewriteOutbox("SELECT deleted, kept_because FROM public.outbox_delete_old()"))) {
-            row.next();
-            return new Batch(row.getLong("deleted"), row.getString("kept_because"));
-        }
+        return one(
+                sql("SELECT deleted, kept_because FROM %s()", "delete_old"),
+                row -> new Batch(row.getLong("deleted"), row.getString("kept_because")));
     }
 
     private void sealPartitions() throws SQLException, InterruptedException {
@@ -127,10 +122,12 @@ public final class OutboxUpkeep {
         while (more) {
             more = sealOne();
         }
-        read("""
-                SELECT partition_name, kept_because FROM public.outbox_partition
+        read(
+                sql("""
+                SELECT partition_name, kept_because FROM %s
                 WHERE kept_because IS NOT NULL AND sealed_lsn IS NULL AND dropped_at IS NULL ORDER BY range_to
-                """, row -> note(Kind.KEPT, row.getString("partition_name"), row.getString("kept_because")));
+                """, "partition"),
+                row -> note(Kind.KEPT, row.getString("partition_name"), row.getString("kept_because")));
     }
 
     private record Closed(
@@ -158,48 +155,35 @@ public final class OutboxUpkeep {
     }
 
     private Closed closePartition() throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(
-                        table.rewriteOutbox("SELECT closed, statement FROM public.outbox_close_partition()"))) {
-            row.next();
-            return new Closed(row.getString("closed"), row.getString("statement"));
-        }
+        return one(
+                sql("SELECT closed, statement FROM %s()", "close_partition"),
+                row -> new Closed(row.getString("closed"), row.getString("statement")));
     }
 
     private void detach(String statement) throws SQLException {
-        StringBuilder restore = new StringBuilder("SET lock_timeout = ");
-        read("SELECT quote_literal(current_setting('lock_timeout'))", row -> restore.append(row.getString(1)));
+        String previous = one("SELECT quote_literal(current_setting('lock_timeout'))", row -> row.getString(1));
         execute("SET lock_timeout = '" + WAIT_FOR_OTHERS + "'");
         try {
             execute(statement);
         } finally {
-            execute(restore.toString());
+            execute("SET lock_timeout = " + previous);
         }
     }
 
     private String seal(String partition) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(
-                table.rewriteOutbox("SELECT public.outbox_detach_partition(?::name)::text"))) {
-            statement.setString(1, partition);
-            try (ResultSet row = statement.executeQuery()) {
-                row.next();
-                return "its events end before " + row.getString(1);
-            }
-        }
+        return one(
+                sql("SELECT %s(?::name)::text", "detach_partition"),
+                row -> "its events end before " + row.getString(1),
+                partition);
     }
 
     private void keep(String partition, String reason) throws SQLException {
-        try (PreparedStatement statement =
-                connection.prepareStatement(table.rewriteOutbox("SELECT public.outbox_note_kept(?::name, ?)"))) {
-            statement.setString(1, partition);
-            statement.setString(2, reason);
-            statement.execute();
-        }
+        read(sql("SELECT %s(?::name, ?)", "note_kept"), row -> {}, partition, reason);
     }
 
     private boolean dropPartitions() throws SQLException {
         return read(
-                "SELECT sealed, dropped, reason FROM public.outbox_drop_partitions()",
+                sql("SELECT sealed, dropped, reason FROM %s()", "drop_partitions"),
                 row -> note(
                         row.getBoolean("dropped") ? Kind.DROPPED : Kind.KEPT,
                         row.getString("sealed"),
@@ -210,13 +194,32 @@ public final class OutboxUpkeep {
         void read(ResultSet row) throws SQLException;
     }
 
-    private boolean read(String query, RowReader reader) throws SQLException {
+    private interface RowMapper<T> {
+        T map(ResultSet row) throws SQLException;
+    }
+
+    /** Inserts the name of one of the outbox's supporting tables or functions. */
+    private String sql(String template, String suffix) {
+        return template.formatted(table.related(suffix).sql());
+    }
+
+    private <T> T one(String query, RowMapper<T> mapper, String... parameters) throws SQLException {
+        List<T> rows = new ArrayList<>();
+        read(query, row -> rows.add(mapper.map(row)), parameters);
+        return rows.get(0);
+    }
+
+    private boolean read(String query, RowReader reader, String... parameters) throws SQLException {
         boolean any = false;
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(table.rewriteOutbox(query))) {
-            while (rows.next()) {
-                reader.read(rows);
-                any = true;
+        try (PreparedStatement statement = connection.prepareStatement(query)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setString(i + 1, parameters[i]);
+            }
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    reader.read(rows);
+                    any = true;
+                }
             }
         }
         return any;
@@ -226,11 +229,11 @@ public final class OutboxUpkeep {
         steps.add(new UpkeepStep(kind, object, detail));
     }
 
-    private boolean isTrue(String query) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(table.rewriteOutbox(query))) {
-            return row.next() && row.getBoolean(1);
-        }
+    private boolean advisory(String lockFunction) throws SQLException {
+        return one(
+                "SELECT " + lockFunction + "(hashtextextended(?, 0))",
+                row -> row.getBoolean(1),
+                table.maintenanceLockKey());
     }
 
     private void execute(String sql) throws SQLException {
