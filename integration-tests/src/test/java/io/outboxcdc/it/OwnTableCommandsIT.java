@@ -208,7 +208,7 @@ class OwnTableCommandsIT extends OperatedPipeline {
                 database.password()));
         config.putAll(settings);
         pipeline.stack().connect().put(name, JSON.writeValueAsString(config));
-        await().atMost(SOON).until(() -> outbox.slotIsRead(name));
+        await().atMost(SOON).until(() -> outbox.slotIsRead(config.get("slot.name")));
         return config;
     }
 }

@@ -149,7 +149,7 @@ class SlotMonitorIT {
     void theStatusHasTheFormThatOthersRelyOn() {
         JsonNode status = watched.get(watched.monitor().url() + "api/status");
 
-        assertThat(names(status)).containsExactly("slots", "connectors");
+        assertThat(names(status)).containsExactly("slots", "connectors", "verdict", "pipelines", "conditions");
         assertThat(names(watched.slot()))
                 .containsExactly(
                         "database",

@@ -49,7 +49,7 @@ final class ClusterDetails {
         List<String> sentences = new ArrayList<>();
         // Without Kafka neither Kafka Connect nor a task gets far, whatever they say themselves. That the monitor alone
         // does not reach it is no cause of theirs.
-        if (rule == AlertRule.KAFKA_UNREADABLE || !cluster.connectHearsFromKafka()) {
+        if (rule == AlertRule.KAFKA_UNREADABLE || !cluster.connectReadsKafka()) {
             cluster.kafka().flatMap(Reading::reason).map(Words::sentence).ifPresent(sentences::add);
         }
         cluster.reading().reason().map(Words::sentence).ifPresent(sentences::add);
@@ -67,7 +67,7 @@ final class ClusterDetails {
         }
         if (!over && rule == AlertRule.KAFKA_UNREADABLE) {
             sentences.add(
-                    cluster.connectHearsFromKafka()
+                    cluster.connectReadsKafka()
                             ? "Kafka Connect can reach it, so events can flow. Check connect." + cluster.name()
                                     + ".kafka.* in the monitor's configuration, and the network path to the brokers."
                             : "Check the brokers; no event is delivered without them.");

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How what was wrong with a database server stands now that its alert is over. */
+/** Describes a database after one of its alerts has resolved. */
 final class ResolvedDatabaseDetails {
 
     private ResolvedDatabaseDetails() {}

@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.health.AlertCondition;
+import io.outboxcdc.admin.internal.health.HealthReport;
 import io.outboxcdc.admin.internal.metric.KafkaHistory;
 import io.outboxcdc.admin.internal.metric.Measurement;
 import io.outboxcdc.admin.internal.metric.Measurements;
@@ -60,7 +62,7 @@ public final class SlotMonitor implements AutoCloseable {
     private final Sources sources;
     private final Sampler sampler;
     private final AlertEngine engine;
-    private final List<AlertDispatcher> couriers = new ArrayList<>();
+    private final List<AlertDispatcher> dispatchers = new ArrayList<>();
     private final Actions actions;
     private final StateFile stateFile;
     private final KafkaHistory watch = new KafkaHistory();
@@ -110,16 +112,16 @@ public final class SlotMonitor implements AutoCloseable {
                 // What is told while the monitor ends is saved at its end.
                 new DiscardPolicy());
         receivers.forEach(
-                receiver -> couriers.add(new AlertDispatcher(new Delivery(receiver, clock), this::toldSomething)));
+                receiver -> dispatchers.add(new AlertDispatcher(new Delivery(receiver, clock), this::onAlertSent)));
     }
 
-    private void toldSomething() {
+    private void onAlertSent() {
         told.set(true);
-        loop.execute(this::saveTold);
+        loop.execute(this::saveIfAlertSent);
     }
 
     /** Also before each sample: while they take longer than their interval, the next one is always due before anything else. */
-    private void saveTold() {
+    private void saveIfAlertSent() {
         if (told.getAndSet(false)) {
             save(clock.instant());
         }
@@ -160,7 +162,7 @@ public final class SlotMonitor implements AutoCloseable {
             Thread.currentThread().interrupt();
             loop.shutdownNow();
         }
-        couriers.forEach(AlertDispatcher::close);
+        dispatchers.forEach(AlertDispatcher::close);
         if (samples > 0) {
             save(clock.instant());
         }
@@ -182,7 +184,7 @@ public final class SlotMonitor implements AutoCloseable {
     }
 
     private Stream<Delivery> deliveries() {
-        return couriers.stream().map(AlertDispatcher::delivery);
+        return dispatchers.stream().map(AlertDispatcher::delivery);
     }
 
     private void tick() {
@@ -193,7 +195,7 @@ public final class SlotMonitor implements AutoCloseable {
         }
         begun = begin;
         try {
-            saveTold();
+            saveIfAlertSent();
             sample();
         } catch (RuntimeException | Error e) {
             // A scheduled task that throws anything is never run again, and a silent monitor is the worst of all.
@@ -211,12 +213,20 @@ public final class SlotMonitor implements AutoCloseable {
                 snapshot, new Measurements.Extras(samples, actions.counts(now), watch, upkeep.counts())));
         measurements.addAll(unresolved.measure(snapshot));
         List<Alert> alerts = engine.evaluate(now, measurements, details.of(snapshot, measurements, upkeep.counts()));
+        List<AlertCondition> conditions = AlertCondition.of(
+                snapshot,
+                measurements,
+                configuration.alerts().disabled(),
+                (rule, labels) -> alerts.stream()
+                        .anyMatch(
+                                alert -> alert.rule() == rule && alert.labels().equals(labels)));
         view = view.after(
                 snapshot,
                 measurements,
                 alerts,
+                HealthReport.of(snapshot, unresolved.backlogs(), conditions),
                 Histories.of(sampler.histories()).with(trends.after(snapshot)));
-        couriers.forEach(courier -> courier.take(alerts));
+        dispatchers.forEach(dispatcher -> dispatcher.take(alerts));
         if (Duration.between(savedAt, now).abs().compareTo(SAVE_EVERY) >= 0) {
             save(now);
         }

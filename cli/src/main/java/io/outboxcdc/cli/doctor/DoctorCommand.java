@@ -10,6 +10,7 @@ import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Probe;
+import io.outboxcdc.operations.doctor.Diagnosis;
 import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -100,7 +101,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 accepted);
         failover.validate(target.database());
         List<Diagnosis> diagnoses = file == null
-                ? Diagnosis.ofShards(connect, target, probe == null, output::say)
+                ? Diagnosis.ofShards(connect.target(Set.of(), Map.of()), target, probe == null, output::say)
                 : List.of(Diagnosis.ofFile(target));
         List<Finding> findings = new ArrayList<>(target.applyAccepted(diagnoses.stream()
                 .flatMap(each -> Stream.concat(

@@ -2,11 +2,12 @@ package io.outboxcdc.cli.status;
 
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.health.Health;
+import io.outboxcdc.admin.internal.health.HealthReport;
 import io.outboxcdc.admin.internal.health.Stage;
+import io.outboxcdc.admin.internal.health.StatusObserver;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.state.Observation;
 import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.admin.internal.state.TimeLag;
 import io.outboxcdc.admin.internal.state.Words;
@@ -14,42 +15,25 @@ import io.outboxcdc.cli.console.CommandOutput;
 
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Prints one status screen. */
 final class StatusReport {
     private StatusReport() {}
 
     /** Returns the exit code. The stages and the lag are those of the worst shard. */
-    static int print(CommandOutput output, List<SlotStatus> slots, Backlogs backlogs) {
-        Health worst = Health.worst(slots.stream().map(StatusReport::health));
-        SlotStatus slot = slots.stream()
-                .filter(each -> health(each) == worst)
-                .max(Comparator.comparingDouble(each -> each.measures().lag().seconds()))
-                .orElse(slots.get(0));
+    static int print(CommandOutput output, StatusObserver.Status status) {
+        List<SlotStatus> slots = status.slots();
+        SlotStatus slot = status.worstShard();
         Observation sample = slot.observation();
-        Optional<Double> rate = backlogs.rate();
-        Optional<Reading<Long>> letters =
-                sample.kafka().flatMap(Reading::reason).isPresent() ? Optional.empty() : backlogs.deadLetters();
-        Reading<Long> parked = backlogs.parked();
-        Optional<Stage> relay = sample.server()
-                .value()
-                .flatMap(ServerFacts::relay)
-                .filter(found -> sample.slot().isEmpty())
-                .map(Stage::relay);
-        List<Stage> stages = new ArrayList<>(List.of(Stage.database(sample.server())));
-        stages.addAll(relay.map(List::of)
-                .orElseGet(() -> List.of(
-                        slotStage(slot), Stage.connector(sample, slot.finding().state()))));
-        stages.add(Stage.topics(sample, letters));
-        stages.add(Stage.consumers(Optional.of(parked), List.of()));
-        Health verdict = Health.worst(stages.stream().map(Stage::health));
+        Optional<Double> rate = status.rate();
+        List<Stage> stages =
+                status.health().pipelines().getOrDefault(slot.expected().key(), List.of());
+        Health verdict = status.health().verdict();
         Map<String, Object> figures = new LinkedHashMap<>();
         List<String> lines =
                 new ArrayList<>(List.of(verdict + " at " + sample.now().truncatedTo(ChronoUnit.SECONDS)));
@@ -70,17 +54,25 @@ final class StatusReport {
         lines.add("  Rate       "
                 + rate.map(value -> String.format(Locale.ROOT, "about %.1f events written per second", value))
                         .orElse("unknown"));
-        letters.flatMap(Reading::value).ifPresent(count -> figures.put("unresolved_dead_letters", count));
-        parked.value().ifPresent(count -> figures.put("parked_messages", count));
+        status.backlog()
+                .deadLetters()
+                .flatMap(Reading::value)
+                .ifPresent(count -> figures.put("unresolved_dead_letters", count));
+        status.backlog().parked().value().ifPresent(count -> figures.put("parked_messages", count));
         if (slots.size() > 1) {
             Map<String, Health> shards = new LinkedHashMap<>();
-            slots.forEach(each -> shards.put(each.expected().slot(), health(each)));
+            slots.forEach(each -> shards.put(each.expected().slot(), HealthReport.ofShard(each)));
             shards.forEach((name, health) -> lines.add("  %-10s %-14s %s".formatted("Shard", health, name)));
             output.put("shards", shards);
         }
-        String cause = relay.isEmpty() && slot.finding().state() != SlotState.OK
+        String cause = !sample.isRelayed() && slot.finding().state() != SlotState.OK
                 ? Words.sentence(slot.finding().cause()) + " " + slot.finding().next()
                 : "";
+        status.health().alerts().stream()
+                .map(alert -> "  %-10s %-14s %s: %s".formatted("Alert", alert.health(), alert.name(), alert.summary()))
+                .distinct()
+                .forEach(lines::add);
+        output.put("conditions", status.health().alerts());
         List<Finding> warnings = slots.stream()
                 .flatMap(each -> each.observation().divergence().stream())
                 .toList();
@@ -96,19 +88,5 @@ final class StatusReport {
         int exitCode = verdict == Health.HEALTHY ? 0 : verdict == Health.UNKNOWN ? 4 : 3;
         return output.finish(
                 verdict.name().toLowerCase(Locale.ROOT), sample.server().value().isEmpty() ? 1 : exitCode);
-    }
-
-    private static Health health(SlotStatus slot) {
-        return Health.worst(Stream.of(
-                        slotStage(slot),
-                        Stage.connector(slot.observation(), slot.finding().state()))
-                .map(Stage::health));
-    }
-
-    /** A stalled connector looks healthy until it has been observed for long enough. */
-    private static Stage slotStage(SlotStatus slot) {
-        return slot.finding().state() == SlotState.OK && slot.measures().lag().atLeast()
-                ? new Stage("Slot", Health.UNKNOWN, "has not caught up since this command started")
-                : Stage.slot(slot.finding());
     }
 }

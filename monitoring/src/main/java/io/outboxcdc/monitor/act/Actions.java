@@ -31,13 +31,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Does after each sample what may be done. Each action is switched by itself, logged and counted. Not thread-safe. */
+/** Takes the enabled actions after each sample, and logs and counts them. Not thread-safe. */
 public final class Actions {
 
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.actions");
     private static final Duration BETWEEN_HEARTBEATS = Duration.ofSeconds(30);
 
-    /** In these a start would make a loss final, or cannot work. */
+    /** A restart would fail, or make a loss permanent. */
     private static final Set<SlotState> KEEP_STOPPED = EnumSet.of(
             SlotState.MISSING,
             SlotState.LOST,
@@ -45,11 +45,11 @@ public final class Actions {
             SlotState.OFFSET_GAP,
             SlotState.PUBLICATION_BROKEN);
 
-    /** In these the slot's reader is there and has nothing to do, or waits for something to do. */
+    /** The connector is connected, and may only lack something to confirm. */
     private static final Set<SlotState> IDLE =
             EnumSet.of(SlotState.OK, SlotState.CATCHING_UP, SlotState.STALLED_DOWNSTREAM);
 
-    /** In these a reader that says RUNNING does not read, and a new one may. */
+    /** A restart may help a task that reports RUNNING. */
     private static final Set<SlotState> STUCK = EnumSet.of(SlotState.INACTIVE, SlotState.STALLED_DOWNSTREAM);
 
     private final Configuration.Actions settings;
@@ -58,15 +58,14 @@ public final class Actions {
     private final Map<String, Instant> heartbeats = new HashMap<>();
     private final Map<Outcome, Long> counts = new HashMap<>();
     private final Map<String, Long> restarts = new HashMap<>();
-    private final PendingReplayQueue debts = new PendingReplayQueue();
+    private final PendingReplayQueue pendingReplays = new PendingReplayQueue();
     private final SilentTasks silentTasks = new SilentTasks();
 
     @FunctionalInterface
-    private interface Deed {
+    private interface Action {
         void perform() throws IOException, SQLException;
     }
 
-    /** Does what the settings allow, over the connections that samples are read over. */
     public Actions(Configuration.Actions settings, Sources sources) {
         this.settings = settings;
         this.sources = sources;
@@ -76,24 +75,20 @@ public final class Actions {
         }
     }
 
-    /** What has to survive a restart. */
     public Map<String, RestartPlan> save() {
         return Map.copyOf(plans);
     }
 
-    /** Goes on where a former run ended. */
     public void restore(Map<String, RestartPlan> saved) {
         plans.putAll(saved);
     }
 
-    /** What was done so far. */
     public ActionCounts counts(Instant now) {
         Map<String, Long> recently = new HashMap<>();
         plans.forEach((key, plan) -> recently.put(key, (long) plan.recentAt(now).size()));
         return new ActionCounts(Map.copyOf(counts), Map.copyOf(restarts), recently);
     }
 
-    /** Does what a sample asks for. */
     public void after(Snapshot snapshot) {
         for (SlotStatus slot : snapshot.slots()) {
             Optional<ConnectorRef> connector = slot.expected().connector();
@@ -104,7 +99,7 @@ public final class Actions {
             }
             heartbeat(snapshot.time(), slot);
             if (settings.keep()) {
-                debts.due(snapshot.time(), slot.observation()).ifPresent(debt -> keep(slot, debt));
+                pendingReplays.due(snapshot.time(), slot.observation()).ifPresent(replay -> keep(slot, replay));
             }
         }
     }
@@ -139,7 +134,7 @@ public final class Actions {
         }
         // A new task would fail for the same reason, and the next try come the later. Whether the monitor itself can
         // reach Kafka says nothing of the task: its own address or login may be wrong.
-        boolean canComeUp = slot.observation().connectHearsFromKafka() && databaseAnswers(slot);
+        boolean canComeUp = slot.observation().connectReadsKafka() && databaseAnswers(slot);
         if (settings.restart() && ((failed && canComeUp) || stuck) && plan.isDue(now)) {
             plan = plan.restarted(now);
             if (KEEP_STOPPED.contains(slot.finding().state())) {
@@ -150,7 +145,7 @@ public final class Actions {
                                 + " server's WAL, so it would skip all earlier events",
                         connector,
                         stored.get());
-            } else if (!mendable(facts)) {
+            } else if (!isRetriable(facts)) {
                 LOG.warn("{} is not restarted, since a restart cannot fix this: {}", connector, cause(facts));
             } else if (stuck) {
                 boolean done = perform(
@@ -158,8 +153,8 @@ public final class Actions {
                         "restart connector " + connector + ", attempt " + plan.tries()
                                 + ", since it reports RUNNING but is not reading"
                                 + (urgent ? ", and slot loss or a full disk is near" : ""),
-                        () -> sources.restart(connector.cluster(), connector.name()));
-                // Where one start did not help, the next would only undo what the reader has got done since.
+                        () -> sources.cluster(connector.cluster()).restart(connector.name()));
+                // One restart per stall: another would only discard the task's progress.
                 plan = done ? plan.restartedFor(standstill) : plan;
                 restarts.merge(key, done ? 1L : 0L, Long::sum);
             } else {
@@ -167,36 +162,29 @@ public final class Actions {
                         "restart",
                         "restart the failed instances of connector " + connector + ", attempt " + plan.tries() + " ("
                                 + cause(facts) + ")",
-                        () -> sources.restartFailed(connector.cluster(), connector.name()));
+                        () -> sources.cluster(connector.cluster()).restartFailed(connector.name()));
                 restarts.merge(key, done ? 1L : 0L, Long::sum);
             }
         }
         plans.put(key, plan);
     }
 
-    /**
-     * Whether a new reader may get on where this one, which says RUNNING, stands still. While Kafka does not
-     * answer, a task that waits for it goes on by itself, and a new one would fail. While the server decodes, it would have to
-     * begin anew for a new reader, and might never come to the end.
-     */
+    /** Whether a restart may help. A task resumes by itself after a Kafka outage, and a restart would repeat long decoding. */
     private static boolean isStuck(SlotStatus slot, ConnectorFacts facts) {
         return STUCK.contains(slot.finding().state())
                 && !slot.observation().beingDecoded()
                 && slot.observation().otherSlot().isEmpty()
                 && facts.saysRunning()
-                && slot.observation().connectHearsFromKafka();
+                && slot.observation().connectReadsKafka();
     }
 
-    /** The end of the WAL too: without it nobody knows whether the connector's position lies ahead of it. */
+    /** Without the end of the WAL, the offset cannot be checked. */
     private static boolean databaseAnswers(SlotStatus slot) {
         return slot.observation().server().value().isPresent()
                 && slot.observation().headAfterOffset().isPresent();
     }
 
-    /**
-     * Whether the WAL will pass the connector's position with other rows than those that it has read. That of a standby comes up
-     * with the same ones.
-     */
+    /** Whether the offset is from another history. A standby may merely lag. */
     private static boolean isOfOtherWal(SlotStatus slot) {
         return slot.finding().state() == SlotState.OFFSET_AHEAD
                 && slot.observation()
@@ -206,7 +194,7 @@ public final class Actions {
                         .isPresent();
     }
 
-    private static boolean mendable(ConnectorFacts facts) {
+    private static boolean isRetriable(ConnectorFacts facts) {
         return facts.failedTasks().stream()
                 .flatMap(task -> task.failure().stream())
                 .allMatch(TaskFailure::retriable);
@@ -216,10 +204,7 @@ public final class Actions {
         return facts.firstFailure().map(TaskFailure::cause).orElse("no cause is given");
     }
 
-    /**
-     * A slot that was never there, or on a standby, or a connector of another slot, or of one of the same name on another server, as
-     * after a move of the database: then nothing is stopped.
-     */
+    /** Stops a connector whose slot is gone, if it is known to have read that slot on this primary. */
     private void stop(SlotStatus status, ConnectorRef connector, ConnectorFacts facts) {
         SlotState state = status.finding().state();
         boolean gone = state == SlotState.MISSING || state == SlotState.LOST;
@@ -234,7 +219,7 @@ public final class Actions {
                 .value()
                 .map(ServerFacts::inRecovery)
                 .orElse(true);
-        boolean reads = facts.slotBeside(expected.slot()).isEmpty()
+        boolean reads = facts.slotOtherThan(expected.slot()).isEmpty()
                 && !plans.getOrDefault(connector.toString(), RestartPlan.NONE).readsElsewhere(facts.database());
         // The monitor's own address may lead to another server than the connector's.
         boolean another = status.observation().serverChange().isPresent();
@@ -245,12 +230,11 @@ public final class Actions {
                 "stop",
                 "stop connector " + connector + ", so that it does not create a new slot: slot " + expected.slot()
                         + " is " + state,
-                () -> sources.stop(connector.cluster(), connector.name()));
+                () -> sources.cluster(connector.cluster()).stop(connector.name()));
     }
 
     private void heartbeat(Instant now, SlotStatus status) {
-        // Not judged by what is unsent: a connector that looks for its place after a start takes nothing, and finds it
-        // only by a message.
+        // Unsent WAL is no criterion: a connector that is seeking its offset needs a message to find it.
         boolean idle = status.observation().slot().map(SlotFacts::active).orElse(false)
                 && IDLE.contains(status.finding().state());
         String key = status.expected().key();
@@ -259,7 +243,7 @@ public final class Actions {
                         .compareTo(BETWEEN_HEARTBEATS)
                 < 0;
         Duration standstill = Duration.between(status.observation().memory().progressed(), now);
-        // One that gets on lets go of its WAL by itself.
+        // A connector that makes progress releases WAL by itself.
         boolean held = status.measures().retainedBytes() >= settings.heartbeatBytes()
                 && standstill.compareTo(BETWEEN_HEARTBEATS) >= 0;
         boolean needed =
@@ -272,26 +256,26 @@ public final class Actions {
                 "heartbeat",
                 "write a heartbeat into database " + status.expected().database() + ", whose slot "
                         + status.expected().slot() + " is idle and holds WAL",
-                () -> sources.emitHeartbeat(status.expected().database()));
+                () -> sources.database(status.expected().database()).emitHeartbeat());
     }
 
-    private void keep(SlotStatus status, PendingReplay debt) {
+    private void keep(SlotStatus status, PendingReplay replay) {
         ExpectedSlot slot = status.expected();
         String what = "record in database " + slot.database() + " that slot " + slot.slot()
                 + " has a replay pending, so that retention keeps its events";
         try {
-            if (sources.keepEvents(slot, debt)) {
+            if (sources.database(slot.database()).keepEvents(slot, replay)) {
                 done("keep", what);
             }
-            debts.written(status.observation());
+            pendingReplays.written(status.observation());
         } catch (SQLException e) {
             failed("keep", what + " (requires sql/25_upkeep.sql and the privileges of outbox_monitor)", e);
         }
     }
 
-    private boolean perform(String action, String what, Deed deed) {
+    private boolean perform(String action, String what, Action operation) {
         try {
-            deed.perform();
+            operation.perform();
             done(action, what);
             return true;
         } catch (IOException | SQLException e) {

@@ -9,18 +9,18 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which debts have yet to be written into their databases. One that could not be outlasts what showed it. Not thread-safe. */
+/** Pending replays that are not recorded in their databases yet. They are kept after the evidence is gone. Not thread-safe. */
 final class PendingReplayQueue {
 
-    /** A lock is gone soon; a right that is missing would fill the log. */
-    private static final int TRIES_WITHOUT_A_PAUSE = 10;
+    /** A lock is released soon, but a missing privilege would fill the log. */
+    private static final int IMMEDIATE_ATTEMPTS = 10;
 
     private static final Duration PAUSE = Duration.ofSeconds(30);
 
     private record Tries(int count, Instant last) {
 
         boolean allowAnother(Instant now) {
-            return count < TRIES_WITHOUT_A_PAUSE
+            return count < IMMEDIATE_ATTEMPTS
                     || Duration.between(last, now).abs().compareTo(PAUSE) >= 0;
         }
     }
@@ -28,17 +28,17 @@ final class PendingReplayQueue {
     private final Map<String, PendingReplay> unwritten = new HashMap<>();
     private final Map<String, Tries> tried = new HashMap<>();
 
-    /** What is to be written after a sample; it is due again and again, until it is {@link #written}. */
+    /** Returns a replay in each sample until it is {@link #written}. */
     Optional<PendingReplay> due(Instant now, Observation sample) {
-        if (PendingReplay.isNoted(sample)) {
+        if (PendingReplay.isRecorded(sample)) {
             written(sample);
         }
         String slot = sample.expected().key();
-        PendingReplay.of(sample).ifPresent(debt -> unwritten.put(slot, debt));
+        PendingReplay.of(sample).ifPresent(replay -> unwritten.put(slot, replay));
         Tries tries = tried.getOrDefault(slot, new Tries(0, now));
         Optional<PendingReplay> due = Optional.ofNullable(unwritten.get(slot))
-                .filter(debt -> sample.server().value().isPresent() && tries.allowAnother(now));
-        due.ifPresent(debt -> tried.put(slot, new Tries(tries.count() + 1, now)));
+                .filter(replay -> sample.server().value().isPresent() && tries.allowAnother(now));
+        due.ifPresent(replay -> tried.put(slot, new Tries(tries.count() + 1, now)));
         return due;
     }
 

@@ -56,13 +56,13 @@ public record RestartPlan(
             Duration.ofMinutes(2),
             Duration.ofMinutes(5),
             Duration.ofMinutes(15));
-    private static final Duration HEALTHY_FOR_GOOD = Duration.ofMinutes(30);
+    private static final Duration RESET_AFTER = Duration.ofMinutes(30);
     private static final Duration RECENTLY = Duration.ofMinutes(15);
 
     /** The plan after the connector was seen healthy. */
     RestartPlan healthy(Instant now) {
         Instant since = healthySince.filter(time -> !time.isAfter(now)).orElse(now);
-        boolean forGood = Duration.between(since, now).compareTo(HEALTHY_FOR_GOOD) >= 0;
+        boolean forGood = Duration.between(since, now).compareTo(RESET_AFTER) >= 0;
         return new RestartPlan(
                 forGood ? 0 : tries,
                 Optional.empty(),

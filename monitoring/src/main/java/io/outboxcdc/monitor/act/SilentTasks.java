@@ -17,7 +17,7 @@ import java.util.Map;
 final class SilentTasks {
 
     /** Twice as long as the shipped connector waits for a silent database before it connects anew. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
 
     private final Map<String, Instant> silentSince = new HashMap<>();
 
@@ -31,13 +31,13 @@ final class SilentTasks {
             return false;
         }
         Instant since = silentSince.merge(key, now, (known, present) -> known.isAfter(present) ? present : known);
-        return Duration.between(since, now).compareTo(PATIENCE) >= 0;
+        return Duration.between(since, now).compareTo(MAX_SILENCE) >= 0;
     }
 
     /** One that has never read may be taking a snapshot; and a standby's copy of a slot has no reader. */
     private static boolean couldRead(Observation sample) {
         return sample.memory().lastActive().isPresent()
-                && sample.connectHearsFromKafka()
+                && sample.connectReadsKafka()
                 && sample.serverChange().isEmpty()
                 && sample.server()
                         .value()

@@ -10,23 +10,23 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 
-/** Tells one receiver on a thread of its own: no slot goes unwatched while a receiver hangs. Thread-safe. */
+/** Notifies one receiver on its own thread, so that it cannot delay sampling. Thread-safe. */
 public final class AlertDispatcher implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AlertDispatcher.class);
 
-    /** For most receivers enough. One that has not answered by then is told again after the next start. */
-    private static final long LAST_WORDS_SECONDS = 6;
+    /** Alerts that are unsent by then are sent after the next start. */
+    private static final long SHUTDOWN_TIMEOUT_SECONDS = 6;
 
     private final Delivery delivery;
-    private final Runnable afterTelling;
+    private final Runnable afterSend;
     private final ExecutorService thread;
 
-    /** @param afterTelling called on that thread when the receiver has taken something, which is then to be remembered */
-    public AlertDispatcher(Delivery delivery, Runnable afterTelling) {
+    /** {@code afterSend} runs on that thread after each accepted message. */
+    public AlertDispatcher(Delivery delivery, Runnable afterSend) {
         this.delivery = delivery;
-        this.afterTelling = afterTelling;
-        // One round that waits is enough: it takes all that came before it begins.
+        this.afterSend = afterSend;
+        // One queued run is enough, because it sends everything that is pending.
         this.thread = new ThreadPoolExecutor(
                 1,
                 1,
@@ -41,23 +41,22 @@ public final class AlertDispatcher implements AutoCloseable {
                 new DiscardPolicy());
     }
 
-    /** What the receiver knows, and does not know yet. */
     public Delivery delivery() {
         return delivery;
     }
 
-    /** Takes what a sample has found, and returns at once. */
+    /** Does not block. */
     public void take(List<Alert> alerts) {
         delivery.take(alerts);
         thread.execute(this::round);
     }
 
-    /** Waits a little for the message that is on its way, and for those that follow it. */
+    /** Waits briefly for pending messages. */
     @Override
     public void close() {
         thread.shutdown();
         try {
-            if (!thread.awaitTermination(LAST_WORDS_SECONDS, TimeUnit.SECONDS)) {
+            if (!thread.awaitTermination(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 thread.shutdownNow();
             }
         } catch (InterruptedException e) {
@@ -69,7 +68,7 @@ public final class AlertDispatcher implements AutoCloseable {
     private void round() {
         try {
             while (delivery.sendNext()) {
-                afterTelling.run();
+                afterSend.run();
             }
         } catch (RuntimeException e) {
             LOG.error("Failed to send alerts to the {}.", delivery.name(), e);

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
+import io.outboxcdc.sql.internal.Backoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,11 +28,11 @@ import java.util.stream.Stream;
 public final class Delivery {
 
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
 
     /** Short, since a new alert waits it out too, whatever it was that the receiver did not take before. */
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(5), LONGEST_PAUSE);
     private static final Duration REPEAT = Duration.ofMinutes(1);
 
     private final Receiver receiver;
@@ -44,7 +45,7 @@ public final class Delivery {
     private final Map<String, Instant> toldAt = new HashMap<>();
 
     private List<Alert> current = List.of();
-    private Duration pause = Duration.ZERO;
+    private int failures;
     private Instant notBefore = Instant.EPOCH;
 
     private record Message(String group, List<Alert> alerts) {}
@@ -172,7 +173,7 @@ public final class Delivery {
     }
 
     private synchronized void refused(Message message, IOException why) {
-        pause = pause.isZero() ? FIRST_PAUSE : min(pause.multipliedBy(2), LONGEST_PAUSE);
+        Duration pause = BACKOFF.delay(++failures);
         notBefore = clock.instant().plus(pause);
         refused.add(message.group());
         LOG.warn(
@@ -184,7 +185,7 @@ public final class Delivery {
     }
 
     private synchronized void taken(Message message) {
-        pause = Duration.ZERO;
+        failures = 0;
         refused.remove(message.group());
         toldAt.put(message.group(), clock.instant());
         for (Alert alert : message.alerts()) {
@@ -197,9 +198,5 @@ public final class Delivery {
                 begun.computeIfPresent(alert.key(), (key, news) -> news.reason().equals(alert.reason()) ? null : news);
             }
         }
-    }
-
-    private static Duration min(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
     }
 }

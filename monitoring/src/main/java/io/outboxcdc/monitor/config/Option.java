@@ -20,7 +20,7 @@ enum Option {
     DATABASES("databases", Kind.NAMES, null, "Comma-separated labels of the databases to monitor."),
     DATABASE_URL("database.<database>.jdbc.url", Kind.TEXT, null, "jdbc:postgresql://host:port/database"),
     DATABASE_USER("database.<database>.user", Kind.TEXT, "outbox_monitor", "A role with pg_monitor."),
-    DATABASE_PASSWORD("database.<database>.password", Kind.SECRET, "", "Password of the maintenance user."),
+    DATABASE_PASSWORD("database.<database>.password", Kind.SECRET, "", "Password of the monitor's role."),
     DATABASE_SLOTS(
             "database.<database>.slots",
             Kind.NAMES,

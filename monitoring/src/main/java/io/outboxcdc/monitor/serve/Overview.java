@@ -1,59 +1,23 @@
 package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.internal.alert.Severity;
 import io.outboxcdc.admin.internal.health.Health;
 import io.outboxcdc.admin.internal.health.Stage;
 import io.outboxcdc.admin.internal.metric.Measurement;
 import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
-import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.GroupLag;
-import io.outboxcdc.admin.internal.state.Observation;
 import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.monitor.alert.Alert;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The stages of each pipeline and the overall verdict. */
+/** The dead-letter reasons and suggested commands on the page. */
 record Overview(View view) {
-
-    Health verdict() {
-        return Health.worst(Stream.concat(
-                pipelines().values().stream().flatMap(List::stream).map(Stage::health),
-                view.alerts().stream()
-                        .filter(alert -> alert.resolved().isEmpty())
-                        .map(alert -> alert.rule().severity() == Severity.PAGE ? Health.FAILING : Health.DEGRADED)));
-    }
-
-    Map<String, List<Stage>> pipelines() {
-        Map<String, List<Stage>> pipelines = new LinkedHashMap<>();
-        for (DatabaseStatus database : view.snapshot().databases()) {
-            List<SlotStatus> slots = view.snapshot().slots().stream()
-                    .filter(slot -> slot.expected().database().equals(database.name()))
-                    .toList();
-            slots.forEach(slot -> pipelines.put(slot.expected().key(), stages(slot)));
-            if (slots.isEmpty()) {
-                List<Stage> stages = new ArrayList<>(List.of(Stage.database(database.reading())));
-                database.reading()
-                        .value()
-                        .flatMap(ServerFacts::relay)
-                        .map(Stage::relay)
-                        .ifPresent(stages::add);
-                stages.add(Stage.consumers(count(Metric.INBOX_PARKED_MESSAGES, database.name()), List.of()));
-                pipelines.put(database.name(), stages);
-            }
-        }
-        return pipelines;
-    }
 
     Map<String, Long> deadLetters(ExpectedSlot slot) {
         Map<String, Long> byReason = new TreeMap<>();
@@ -106,31 +70,6 @@ record Overview(View view) {
                                                 + alert.labels().get("connector")))
                                 .isPresent())
                 .findFirst();
-    }
-
-    private List<Stage> stages(SlotStatus status) {
-        Observation sample = status.observation();
-        ExpectedSlot slot = status.expected();
-        List<GroupLag> lags = view.snapshot().clusters().stream()
-                .filter(cluster -> slot.connector()
-                        .filter(connector -> connector.cluster().equals(cluster.name()))
-                        .isPresent())
-                .flatMap(cluster -> cluster.lags().stream())
-                .toList();
-        return List.of(
-                Stage.database(sample.server()),
-                Stage.slot(status.finding()),
-                Stage.connector(sample, status.finding().state()),
-                Stage.topics(
-                        sample,
-                        sample.kafka()
-                                .map(kafka -> count(Metric.DEAD_LETTERS_UNRESOLVED, slot.database(), slot.slot())
-                                        .orElse(Reading.unknown("not counted yet")))),
-                Stage.consumers(count(Metric.INBOX_PARKED_MESSAGES, slot.database()), lags));
-    }
-
-    private Optional<Reading<Long>> count(Metric metric, String... labels) {
-        return measured(metric, labels).findFirst().map(found -> Reading.known((long) found.value()));
     }
 
     private Stream<Measurement> measured(Metric metric, String... labels) {

@@ -40,6 +40,9 @@ final class StatusJson {
         ArrayNode connectors = status.putArray("connectors");
         view.snapshot().clusters().forEach(cluster -> connectors(connectors, cluster));
 
+        status.put("verdict", view.health().verdict().name());
+        status.set("pipelines", JSON.valueToTree(view.health().pipelines()));
+        status.set("conditions", JSON.valueToTree(view.health().alerts()));
         return status.toString();
     }
 
@@ -111,8 +114,9 @@ final class StatusJson {
         ObjectNode detail = JSON.createObjectNode();
         detail.put("time", view.snapshot().time().toEpochMilli());
         Overview overview = new Overview(view);
-        detail.put("verdict", overview.verdict().name());
-        detail.set("pipelines", JSON.valueToTree(overview.pipelines()));
+        detail.put("verdict", view.health().verdict().name());
+        detail.set("pipelines", JSON.valueToTree(view.health().pipelines()));
+        detail.set("conditions", JSON.valueToTree(view.health().alerts()));
         ArrayNode slots = detail.putArray("slots");
         for (SlotStatus slot : view.snapshot().slots()) {
             ObjectNode json = slot(slots.addObject(), view, slot);

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.serve;
 
+import io.outboxcdc.admin.internal.health.HealthReport;
 import io.outboxcdc.admin.internal.metric.Measurement;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.monitor.alert.Alert;
@@ -15,14 +16,17 @@ public record View(
         Snapshot snapshot,
         List<Measurement> measurements,
         List<Alert> alerts,
+        HealthReport health,
         Histories histories,
         Readiness readiness) {
 
     /** Before the first sample. */
-    public static final View NONE = new View(Snapshot.NONE, List.of(), List.of(), Histories.NONE, Readiness.NONE);
+    public static final View NONE =
+            new View(Snapshot.NONE, List.of(), List.of(), HealthReport.NONE, Histories.NONE, Readiness.NONE);
 
     /** The view after another sample. */
-    public View after(Snapshot next, List<Measurement> measured, List<Alert> raised, Histories lines) {
-        return new View(next, measured, raised, lines, readiness.next(next));
+    public View after(
+            Snapshot next, List<Measurement> measured, List<Alert> raised, HealthReport report, Histories lines) {
+        return new View(next, measured, raised, report, lines, readiness.next(next));
     }
 }

@@ -154,7 +154,7 @@ function showVerdict(health, reason) {
 
 function showOverview(detail, stale) {
   const worst = Object.values(detail.pipelines).flat().find(stage => stage.health === detail.verdict);
-  const reason = worst ? worst.name + " (" + worst.detail + ")" : detail.alerts[0]?.summary;
+  const reason = worst ? worst.name + " (" + worst.detail + ")" : detail.conditions[0]?.summary;
   if (stale) showVerdict("UNKNOWN", "no current sample");
   else showVerdict(detail.verdict, detail.verdict === "HEALTHY" ? "" : reason);
   replaceChildren(document.getElementById("pipelines"), Object.entries(detail.pipelines).flatMap(([name, stages]) => {

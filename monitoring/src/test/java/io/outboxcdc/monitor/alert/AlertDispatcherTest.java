@@ -25,14 +25,14 @@ class AlertDispatcherTest {
     @Test
     void aReceiverThatHangsHoldsUpNoSampleAndHearsOfAllThatCameMeanwhile() throws Exception {
         AtomicInteger remembered = new AtomicInteger();
-        try (AlertDispatcher courier =
+        try (AlertDispatcher dispatcher =
                 new AlertDispatcher(new Delivery(new Hanging(), Clock.systemUTC()), remembered::incrementAndGet)) {
-            courier.take(List.of(alert("a")));
+            dispatcher.take(List.of(alert("a")));
             entered.await();
 
-            courier.take(List.of(alert("a"), alert("b")));
-            courier.take(List.of(ended("a"), alert("b")));
-            courier.take(List.of(alert("b")));
+            dispatcher.take(List.of(alert("a"), alert("b")));
+            dispatcher.take(List.of(ended("a"), alert("b")));
+            dispatcher.take(List.of(alert("b")));
             assertThat(told).isEmpty();
             answer.countDown();
 
@@ -44,15 +44,15 @@ class AlertDispatcherTest {
 
     @Test
     void whatIsOnItsWayIsWaitedForAtTheEnd() throws Exception {
-        AlertDispatcher courier = new AlertDispatcher(new Delivery(new Hanging(), Clock.systemUTC()), () -> {});
-        courier.take(List.of(alert("a")));
+        AlertDispatcher dispatcher = new AlertDispatcher(new Delivery(new Hanging(), Clock.systemUTC()), () -> {});
+        dispatcher.take(List.of(alert("a")));
         entered.await();
         answer.countDown();
 
-        courier.close();
+        dispatcher.close();
 
         assertThat(told).containsExactly("a");
-        assertThat(courier.delivery().save().waiting()).isEmpty();
+        assertThat(dispatcher.delivery().save().waiting()).isEmpty();
     }
 
     private final class Hanging implements Receiver {

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.health.HealthReport;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
 import io.outboxcdc.admin.internal.sample.Snapshot;
@@ -116,7 +117,7 @@ class PagesTest {
                 new DatabaseStatus("shop", sample.server(), sample.server().value(), OptionalDouble.empty(), List.of());
         SlotStatus slot = new SlotStatus(new StateFinding(SlotState.OK, "", ""), NOW, sample, Measures.NONE);
         Snapshot snapshot = new Snapshot(NOW, Duration.ZERO, List.of(database), List.of(slot), List.of());
-        View view = View.NONE.after(snapshot, List.of(), List.of(), Histories.NONE);
+        View view = View.NONE.after(snapshot, List.of(), List.of(), HealthReport.NONE, Histories.NONE);
         return new Pages(() -> view, Instant::now, NOW, Duration.ofMinutes(5))
                 .at(path, null)
                 .body();

@@ -30,7 +30,7 @@ public final class ConnectClient {
     private final Duration timeout;
 
     /**
-     * The timeout applies to each request. During a rebalance, requests are retried for 60% of it. Below ten seconds they are not:
+     * The timeout applies to each request. While a worker starts or rebalances, requests are retried for 60% of it. Below ten seconds they are not:
      * such a caller polls, and must not block.
      */
     public ConnectClient(URI url, Optional<String> user, Optional<String> password, Duration timeout) {
@@ -47,7 +47,7 @@ public final class ConnectClient {
         return http.send("GET", path, null, timeout);
     }
 
-    /** Like {@link #get}, but empty on HTTP 404. */
+    /** Like {@link #get}, but empty if Connect reports that the resource does not exist. */
     public Optional<JsonNode> find(String path) {
         return ifFound("GET", path, timeout);
     }
@@ -64,10 +64,8 @@ public final class ConnectClient {
     /** Whether the worker has joined its group. Workers before 3.9 have no {@code /health}, so the connector list stands in. */
     public boolean isReady() {
         try {
-            return ifFound("GET", "/health", PROBE_TIMEOUT).isPresent()
-                    || (ifFound("GET", "/connectors", PROBE_TIMEOUT).isPresent()
-                            // A newer worker may have begun serving between the two requests.
-                            && ifFound("GET", "/health", PROBE_TIMEOUT).isEmpty());
+            // A newer worker may begin serving between two requests.
+            return serves("/health") || (serves("/connectors") && !serves("/health"));
         } catch (ConnectRestException e) {
             return false;
         }
@@ -200,8 +198,20 @@ public final class ConnectClient {
         try {
             return Optional.of(http.send(method, path, null, limit));
         } catch (ConnectRestException e) {
-            if (e.status() == HTTP_NOT_FOUND) {
+            if (e.isAbsent()) {
                 return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private boolean serves(String path) {
+        try {
+            http.send("GET", path, null, PROBE_TIMEOUT);
+            return true;
+        } catch (ConnectRestException e) {
+            if (e.status() == HTTP_NOT_FOUND) {
+                return false;
             }
             throw e;
         }

@@ -65,7 +65,7 @@ final class ConnectHttp {
         credentials.ifPresent(login -> request.header("Authorization", "Basic " + login));
         HttpResponse<String> response;
         try {
-            response = Failsafe.with(whileRebalancing(timeout), STALE_CONNECTION)
+            response = Failsafe.with(whileUnavailable(timeout), STALE_CONNECTION)
                     .get(() -> BoundedHttp.send(request.build(), BodyHandlers.ofString(), timeout));
         } catch (FailsafeException e) {
             Exception cause = e.getCause() instanceof Exception inner ? inner : e;
@@ -79,7 +79,7 @@ final class ConnectHttp {
                     "Kafka Connect at %s refused %s %s (HTTP %d): %s"
                             .formatted(url, method, path, status, reason(status, json)),
                     status,
-                    null);
+                    status == HTTP_NOT_FOUND && !isStarting(response));
         }
         if (!json.isContainerNode() && (method.equals("GET") || !response.body().isBlank())) {
             throw unexpectedResponse(path);
@@ -96,16 +96,23 @@ final class ConnectHttp {
     }
 
     /** Connect answers 409 during a rebalance, and also for a name that is taken, which no retry fixes. */
-    private static RetryPolicy<HttpResponse<String>> whileRebalancing(Duration timeout) {
+    private static RetryPolicy<HttpResponse<String>> whileUnavailable(Duration timeout) {
         return RetryPolicy.<HttpResponse<String>>builder()
                 .handleResultIf(response -> response != null
-                        && response.statusCode() == HTTP_CONFLICT
-                        && !response.body().contains("already exists"))
+                        && (isStarting(response)
+                                || (response.statusCode() == HTTP_CONFLICT
+                                        && !response.body().contains("already exists"))))
                 .abortOn(Exception.class)
                 .withBackoff(100, 2_000, ChronoUnit.MILLIS)
                 .withMaxRetries(timeout.toSeconds() < 10 ? 0 : -1)
                 .withMaxDuration(Duration.ofMillis(Math.max(200, timeout.toMillis() * 3 / 5)))
                 .build();
+    }
+
+    /** Until a worker has read its topics, its web server answers 404 to everything. Connect's own 404 has a JSON message. */
+    private static boolean isStarting(HttpResponse<String> response) {
+        return response.statusCode() == HTTP_NOT_FOUND
+                && !parse(response.body()).has("message");
     }
 
     private static String reason(int status, JsonNode body) {
@@ -119,7 +126,7 @@ final class ConnectHttp {
         if (status < HTTP_BAD_REQUEST) {
             return "redirects are not followed; use the URL of the REST API itself";
         }
-        // Until a worker has read its topics, only its web server answers.
+
         return status == HTTP_NOT_FOUND || status == HTTP_UNAVAILABLE
                 ? "the worker is starting, or the URL is wrong"
                 : "no reason given, see the worker's log";

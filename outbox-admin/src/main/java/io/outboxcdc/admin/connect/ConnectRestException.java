@@ -9,10 +9,23 @@ public final class ConnectRestException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final int status;
+    private final boolean absent;
 
     ConnectRestException(String message, int status, @Nullable Throwable cause) {
         super(message, cause);
         this.status = status;
+        this.absent = false;
+    }
+
+    ConnectRestException(String message, int status, boolean absent) {
+        super(message);
+        this.status = status;
+        this.absent = absent;
+    }
+
+    /** Whether Connect itself said that the resource does not exist. */
+    boolean isAbsent() {
+        return absent;
     }
 
     /** The HTTP status, or 0 if there was no response. */

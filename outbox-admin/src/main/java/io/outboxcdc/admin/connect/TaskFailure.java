@@ -55,7 +55,9 @@ public record TaskFailure(String cause, boolean retriable) {
             Map.entry(
                     "UnknownHost|[Cc]onnection .*refused",
                     "Correct database.hostname and database.port; the worker must be able to reach them."),
-            Map.entry("Authorization", "Grant the worker the ACLs listed in docs/reference/connector-settings.md."),
+            Map.entry(
+                    "Authorization",
+                    "Grant the worker the ACLs listed in docs/how-to/secure-the-pipeline.md#kafka-acls."),
             Map.entry("^ConfigException", "Correct the settings that it names."));
 
     /** Reads the {@code trace} of a status; empty if it is blank. */

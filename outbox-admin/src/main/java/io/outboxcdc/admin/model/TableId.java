@@ -17,7 +17,7 @@ public record TableId(String schema, String name) {
 
     /** Quotes any SQL identifier. */
     public static String quote(String identifier) {
-        return '"' + identifier.replace("\"", "\"\"") + '"';
+        return TableName.quote(identifier);
     }
 
     /** The quoted name, for SQL statements. */

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,8 +33,12 @@ class ResumeGuardTest {
         worker.createContext("/", exchange -> {
             String path = exchange.getRequestURI().getPath();
             requests.add(path);
-            exchange.sendResponseHeaders(
-                    path.endsWith("/resume") ? answerToResume : path.endsWith("/status") ? 404 : 204, -1);
+            if (path.endsWith("/status")) {
+                exchange.sendResponseHeaders(404, 0);
+                exchange.getResponseBody().write("{\"message\": \"No status found\"}".getBytes(StandardCharsets.UTF_8));
+            } else {
+                exchange.sendResponseHeaders(path.endsWith("/resume") ? answerToResume : 204, -1);
+            }
             exchange.close();
         });
         worker.start();

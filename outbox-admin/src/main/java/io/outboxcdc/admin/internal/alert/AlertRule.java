@@ -19,10 +19,7 @@ import static io.outboxcdc.admin.internal.alert.Condition.state;
 import static io.outboxcdc.admin.internal.alert.Severity.PAGE;
 import static io.outboxcdc.admin.internal.alert.Severity.WARNING;
 
-/**
- * Every alert rule. Forecasts need a while of bad outlook before they alert, the longer the farther the event is: a burst
- * of a minute is no trend.
- */
+/** The alert rules. The more distant a forecast, the longer it must hold, so that a burst does not fire it. */
 @SuppressWarnings("ImmutableEnumChecker") // conditions are records of enums and numbers
 public enum AlertRule {
     SLOT_MISSING(PAGE, state(SlotState.MISSING), Hold.NONE, "The slot does not exist"),
@@ -48,7 +45,7 @@ public enum AlertRule {
 
     DISK_FULL_IN_A_DAY(
             WARNING,
-            below(Metric.DISK_FULL_ETA_SECONDS, EscalationPolicy.LOOK.seconds()),
+            below(Metric.DISK_FULL_ETA_SECONDS, EscalationPolicy.INVESTIGATE.seconds()),
             Hold.MINUTES_5,
             "The WAL disk will be full within a day"),
     DISK_FULL_IN_HOURS(
@@ -205,17 +202,15 @@ public enum AlertRule {
         this.summary = summary;
     }
 
-    /** A publication that is broken as well must not hide it. */
+    /** A broken publication must not hide an inactive slot. */
     private static Condition unread() {
         return state(SlotState.INACTIVE).or(state(SlotState.PUBLICATION_BROKEN).and(is(Metric.ACTIVE, 0)));
     }
 
-    /** The names of all rules as they are in alerts and in the configuration. */
     public static Set<String> names() {
         return Arrays.stream(values()).map(AlertRule::alertName).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** The rule's name: Outbox, and the words of the constant. */
     public String alertName() {
         return "Outbox"
                 + Arrays.stream(name().split("_"))
@@ -228,7 +223,6 @@ public enum AlertRule {
         return alertName().toLowerCase(Locale.ROOT);
     }
 
-    /** How urgent it is. */
     public Severity severity() {
         return severity;
     }
@@ -237,10 +231,7 @@ public enum AlertRule {
         return condition;
     }
 
-    /**
-     * What shows that nobody can know whether it is over: what it is about cannot be read. Such an alert goes on, in the monitor and
-     * in Prometheus.
-     */
+    /** Holds while the rule's subject cannot be read. A firing alert then keeps firing, in Prometheus too. */
     public Optional<Condition> unknown() {
         return switch (condition.of()) {
             case SLOT -> Optional.of(state(SlotState.UNKNOWN));
@@ -250,7 +241,6 @@ public enum AlertRule {
         };
     }
 
-    /** The metrics that it looks at. */
     public Set<Metric> metrics() {
         return condition.metrics();
     }

@@ -7,10 +7,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What a rule looks for. Holds no value;  {@link Subject} evaluates it. */
+/** An expression over metrics, which {@link Subject} evaluates. */
 public sealed interface Condition {
 
-    /** How a value is compared. */
     enum Comparison {
         ABOVE(">"),
         BELOW("<"),
@@ -37,16 +36,12 @@ public sealed interface Condition {
         }
     }
 
-    /** A metric against a bound. */
     record Compare(Metric metric, Comparison comparison, double bound) implements Condition {}
 
-    /** The slot is in a state. */
     record InState(SlotState state) implements Condition {}
 
-    /** All of them. */
     record All(List<Condition> parts) implements Condition {}
 
-    /** Any of them. */
     record Any(List<Condition> parts) implements Condition {}
 
     static Condition above(Metric metric, double bound) {
@@ -77,7 +72,6 @@ public sealed interface Condition {
         return new Any(List.of(this, other));
     }
 
-    /** The metrics in it. */
     default Set<Metric> metrics() {
         Set<Metric> found = new LinkedHashSet<>();
         if (this instanceof Compare compare) {
@@ -92,7 +86,7 @@ public sealed interface Condition {
         return found;
     }
 
-    /** What it is about: that of its first metric. */
+    /** The scope of its first metric. */
     default Metric.Of of() {
         Metric.Of first = metrics().iterator().next().of();
         return first == Metric.Of.SLOT_STATE ? Metric.Of.SLOT : first;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The measurements of one sample, found by metric and labels without a look at all of them. Not thread-safe. */
+/** Looks up a sample's measurements by metric and labels. Not thread-safe. */
 public final class MeasurementIndex {
 
     private final Map<Metric, List<Measurement>> byMetric;
@@ -25,7 +25,7 @@ public final class MeasurementIndex {
         return byMetric.getOrDefault(metric, List.of());
     }
 
-    /** Those that agree with these labels, as far as the metric has them. */
+    /** Ignores labels that the metric lacks. */
     List<Measurement> of(Metric metric, Map<String, String> labels) {
         List<String> names =
                 metric.of().labels().stream().filter(labels::containsKey).toList();

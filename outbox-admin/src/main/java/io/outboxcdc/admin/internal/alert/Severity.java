@@ -4,12 +4,11 @@ import java.util.Locale;
 
 /** How urgent an alert is. */
 public enum Severity {
-    /** Events are lost, will be, or do not flow: somebody has to come. */
+    /** Events are lost, at risk or not delivered. */
     PAGE,
-    /** Somebody should look within the day. */
+    /** Needs attention within a day. */
     WARNING;
 
-    /** As the label says it. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -13,14 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * What a rule is asked of: a slot, a database, a connector, a cluster.
- *
- * @param labels which one, in the order of the metric's labels
- */
+/** The slot, database, connector or cluster for which a rule is evaluated. */
 public record Subject(Map<String, String> labels) {
 
-    /** All that a rule has to be asked of. */
     public static Set<Subject> of(AlertRule rule, MeasurementIndex measured) {
         List<String> names = rule.condition().of().labels();
         Metric first = rule.metrics().iterator().next();

@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.health;
 
+import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.GroupLag;
 import io.outboxcdc.admin.internal.state.Observation;
@@ -30,6 +31,14 @@ public record Stage(String name, Health health, String detail) {
                 .orElseGet(() -> new Stage("Database", FAILING, server.reason().orElse("")));
     }
 
+    /** A stalled connector looks healthy until it has been observed for long enough. */
+    static Stage slot(SlotStatus status) {
+        return status.finding().state() == SlotState.OK
+                        && status.measures().lag().atLeast()
+                ? new Stage("Slot", UNKNOWN, "has not been seen to catch up")
+                : slot(status.finding());
+    }
+
     public static Stage slot(StateFinding finding) {
         Health health = switch (finding.state()) {
             case OK -> HEALTHY;
@@ -43,8 +52,7 @@ public record Stage(String name, Health health, String detail) {
     public static Stage connector(Observation sample, SlotState slot) {
         boolean stalled = Set.of(SlotState.INACTIVE, SlotState.HUNG_CLIENT, SlotState.STALLED_DOWNSTREAM)
                 .contains(slot);
-        Optional<ConnectorFacts> facts =
-                sample.connector().flatMap(Reading::value).flatMap(found -> found);
+        Optional<ConnectorFacts> facts = sample.connectorFacts();
         if (facts.isEmpty()) {
             Optional<String> unreachable = sample.connector().flatMap(Reading::reason);
             if (sample.connector().isEmpty()) {
@@ -67,11 +75,26 @@ public record Stage(String name, Health health, String detail) {
                             .map(failure -> "task FAILED: " + failure.cause())
                             .orElse(connector.state().equals("RUNNING") ? "no running task" : connector.state()));
         }
+        if (slot == SlotState.STALLED_DOWNSTREAM && sample.isIdleWithoutHeartbeats()) {
+            return new Stage("Connector", NOT_MONITORED, "RUNNING, without heartbeats");
+        }
         if (stalled) {
             return new Stage(
                     "Connector",
                     sample.kafka().flatMap(Reading::reason).isPresent() ? DEGRADED : FAILING,
-                    "RUNNING but not delivering");
+                    "RUNNING but not delivering"
+                            + sample.waitReason().map(reason -> ": " + reason).orElse(""));
+        }
+        if (connector.offset().value().filter(Optional::isEmpty).isPresent() && !connector.lacksHeartbeats()) {
+            // The task may be waiting while another client advances the slot.
+            return new Stage(
+                    "Connector",
+                    UNKNOWN,
+                    "RUNNING, but has stored no offset"
+                            + sample.slot()
+                                    .map(found -> "; the slot's client is "
+                                            + found.slot().client())
+                                    .orElse(""));
         }
         return new Stage("Connector", HEALTHY, "RUNNING");
     }
@@ -96,20 +119,10 @@ public record Stage(String name, Health health, String detail) {
                 .orElse(new Stage("Topics", NOT_MONITORED, "no Kafka brokers"));
     }
 
-    public static Stage consumers(Optional<Reading<Long>> parked, List<GroupLag> lags) {
-        Stage inbox = parked.map(count -> counted("Consumers", count, "parked inbox message"))
-                .orElse(new Stage("Consumers", NOT_MONITORED, "no inbox"));
-        return lags.isEmpty()
-                ? inbox
-                : new Stage(
-                        inbox.name,
-                        inbox.health,
-                        inbox.detail + "; lag "
-                                + Words.count(
-                                        lags.stream()
-                                                .mapToLong(GroupLag::records)
-                                                .sum(),
-                                        "record"));
+    public static Stage consumers(Reading<Long> parked, List<GroupLag> lags) {
+        Stage inbox = counted("Consumers", parked, "parked inbox message");
+        String lag = Words.count(lags.stream().mapToLong(GroupLag::records).sum(), "record");
+        return lags.isEmpty() ? inbox : new Stage(inbox.name, inbox.health, inbox.detail + "; lag " + lag);
     }
 
     private static Stage counted(String name, Reading<Long> count, String noun) {

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What was seen of each slot's heartbeats and dead letters over time. Not thread-safe. */
+/** Each slot's heartbeats and dead letters over time. Not thread-safe. */
 public final class KafkaHistory {
 
     private static final double MILLIS = 1000;
@@ -20,32 +20,22 @@ public final class KafkaHistory {
     private final Map<String, KafkaFacts> latest = new HashMap<>();
     private final Map<String, String> intervals = new HashMap<>();
 
-    /**
-     * What goes into the state file.
-     *
-     * @param heartbeats the newest of each slot, as far as one has to come
-     * @param latest what was last heard of each slot's connector
-     * @param intervals how often each connector was told to send one
-     */
+    /** Part of the state file, by slot. {@code intervals} holds {@code heartbeat.interval.ms}. */
     public record Saved(
             Map<String, Instant> heartbeats, Map<String, KafkaFacts> latest, Map<String, String> intervals) {}
 
-    /** What has to survive a restart. */
     public Saved save() {
         return new Saved(Map.copyOf(heartbeats), Map.copyOf(latest), Map.copyOf(intervals));
     }
 
-    /** Goes on where a former run ended. While no monitor ran nobody missed a heartbeat, so that time does not count. */
+    /** The monitor's downtime does not count towards a heartbeat's age. */
     public void restore(Saved saved, Duration away) {
         saved.heartbeats().forEach((key, seen) -> heartbeats.put(key, seen.plus(away)));
         latest.putAll(saved.latest());
         intervals.putAll(saved.intervals());
     }
 
-    /**
-     * Adds a sample. A slot whose heartbeat was never seen counts from the first sample on; a connector that has heartbeats
-     * switched off, Debezium's default, owes none, and neither does one that nobody has seen yet.
-     */
+    /** Until the first heartbeat, its age counts from the first sample. It stays 0 unless heartbeats are known to be enabled. */
     public void take(Snapshot snapshot) {
         for (SlotStatus slot : snapshot.slots()) {
             if (slot.observation().kafka().isEmpty()) {
@@ -53,7 +43,7 @@ public final class KafkaHistory {
             }
             String key = slot.expected().key();
             Optional<KafkaFacts> facts = slot.observation().kafka().get().value();
-            // While Kafka Connect does not answer, it stays as it was.
+            // Keeps the last interval while Connect is unavailable.
             slot.observation()
                     .connectorFacts()
                     .map(connector -> new ConnectorSettings(connector.config()).keyword("heartbeat.interval.ms", "0"))

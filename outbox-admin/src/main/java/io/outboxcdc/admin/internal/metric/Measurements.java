@@ -31,7 +31,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/** All metrics of a sample. Every series of what is configured is there every time. */
+/** Computes a sample's metrics. Every configured series is always present. */
 public final class Measurements {
 
     private static final double INFINITE = Double.POSITIVE_INFINITY;
@@ -41,22 +41,21 @@ public final class Measurements {
     private final Extras extras;
     private final List<Measurement> all = new ArrayList<>();
 
-    /**
-     * What is measured elsewhere than in a sample.
-     *
-     * @param samples samples taken
-     * @param watch what was seen of Kafka over time
-     * @param upkeep what became of upkeep, by database
-     */
+    /** Values from outside the sample. {@code upkeep} is by database. */
     public record Extras(
-            long samples, ActionCounts actions, KafkaHistory watch, Map<String, MaintenanceCounts> upkeep) {}
+            long samples, ActionCounts actions, KafkaHistory watch, Map<String, MaintenanceCounts> upkeep) {
+
+        /** For a caller that neither acts nor runs maintenance. */
+        public Extras(KafkaHistory watch) {
+            this(0, new ActionCounts(Map.of(), Map.of(), Map.of()), watch, Map.of());
+        }
+    }
 
     private Measurements(Snapshot snapshot, Extras extras) {
         this.snapshot = snapshot;
         this.extras = extras;
     }
 
-    /** The measurements of a sample. */
     public static List<Measurement> of(Snapshot snapshot, Extras extras) {
         Measurements measurements = new Measurements(snapshot, extras);
         snapshot.slots().forEach(measurements::slot);
@@ -125,7 +124,7 @@ public final class Measurements {
         add(
                 Metric.PUBLICATION_INTACT,
                 labels,
-                // Not by the state, which a worse one can hide.
+                // Independent of the state, which shows only the worst fault.
                 flag(sample.memory().publicationMadeAnew().isEmpty()
                         && server.map(known -> known.publications()
                                         .get(status.expected().slot()))

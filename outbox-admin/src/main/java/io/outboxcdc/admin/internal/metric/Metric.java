@@ -3,10 +3,7 @@ package io.outboxcdc.admin.internal.metric;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Every metric of the monitor. The name in Prometheus is {@code outbox_slot_} and the constant in lower case; a unit is at
- * its end. What is not foreseeable is {@code +Inf}; nothing is ever NaN.
- */
+/** The monitor's metrics. A forecast beyond the horizon is {@code +Inf}; no value is NaN. */
 public enum Metric {
     STATE(Of.SLOT_STATE, "1 for the slot's current state, 0 for the others"),
     PRESENT(Of.SLOT, "Whether the slot exists"),
@@ -92,13 +89,12 @@ public enum Metric {
     LAST_SAMPLE_TIMESTAMP_SECONDS(Of.MONITOR, "Unix time of the last sample"),
     SAMPLE_DURATION_SECONDS(Of.MONITOR, "Duration of the last sample");
 
-    /** How a metric behaves. */
     public enum Kind {
         GAUGE,
         COUNTER
     }
 
-    /** What a metric is of: its labels. */
+    /** A metric's scope, and its labels. */
     @SuppressWarnings("ImmutableEnumChecker") // List.of
     public enum Of {
         SLOT("database", "slot"),
@@ -118,7 +114,6 @@ public enum Metric {
             this.labels = List.of(labels);
         }
 
-        /** The names of the labels. */
         public List<String> labels() {
             return labels;
         }
@@ -138,17 +133,14 @@ public enum Metric {
         this.help = help;
     }
 
-    /** How it behaves. */
     public Kind kind() {
         return kind;
     }
 
-    /** What it is of. */
     public Of of() {
         return of;
     }
 
-    /** What it says, in one sentence. */
     public String help() {
         return help;
     }

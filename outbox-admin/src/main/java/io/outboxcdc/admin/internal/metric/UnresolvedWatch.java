@@ -4,6 +4,8 @@ import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.read.UnresolvedCounts;
 import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.state.Backlog;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +19,23 @@ public final class UnresolvedWatch implements AutoCloseable {
     private final Map<String, UnresolvedCounts> byDatabase = new HashMap<>();
 
     public UnresolvedWatch(List<DatabaseTarget> databases, List<ConnectTarget> clusters) {
-        databases.forEach(database -> byDatabase.put(database.name(), new UnresolvedCounts(database, clusters)));
+        databases.forEach(database ->
+                byDatabase.put(database.name(), new UnresolvedCounts(database, slot -> kafka(slot, clusters))));
+    }
+
+    private static Map<String, String> kafka(ExpectedSlot slot, List<ConnectTarget> clusters) {
+        String name = slot.connector().map(ExpectedSlot.ConnectorRef::cluster).orElse("");
+        return clusters.stream()
+                .filter(cluster -> cluster.name().equals(name))
+                .findFirst()
+                .map(ConnectTarget::kafka)
+                .orElse(Map.of());
+    }
+
+    public Map<String, Backlog> backlogs() {
+        Map<String, Backlog> all = new HashMap<>();
+        byDatabase.values().forEach(counts -> all.putAll(counts.backlogs()));
+        return all;
     }
 
     /** Returns the latest counts, and starts to read the next ones. */

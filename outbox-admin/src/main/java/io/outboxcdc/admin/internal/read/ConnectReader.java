@@ -26,8 +26,7 @@ import java.util.stream.StreamSupport;
 /** Reads a Connect cluster: all connectors in one request, and the offsets of those that are watched. Not thread-safe. */
 public final class ConnectReader {
 
-    /** A monitor goes on without an answer that takes longer. */
-    private static final Duration BOUND = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** How much longer a request for an offset may continue in the background. */
     private static final Duration FOR_OFFSETS = Duration.ofSeconds(30);
@@ -41,15 +40,13 @@ public final class ConnectReader {
     private final ConnectClient client;
     private final OffsetRequests requests;
 
-    /** What a config provider puts in for each connector's {@code topic.prefix}, which only the worker knows. */
+    /** The resolved {@code topic.prefix} of connectors that take it from a config provider. */
     private final Map<String, String> prefixes = new ConcurrentHashMap<>();
 
-    /** Reads this cluster, and waits for no answer longer than a monitor can. */
     public ConnectReader(ConnectTarget target) {
-        this(target, BOUND);
+        this(target, TIMEOUT);
     }
 
-    /** Reads this cluster, and waits for each answer as long as {@code bound}. */
     public ConnectReader(ConnectTarget target, Duration bound) {
         this.target = target;
         this.client = new ConnectClient(target.url(), target.user(), target.password(), bound);
@@ -86,12 +83,10 @@ public final class ConnectReader {
         }
     }
 
-    /** Starts the connector's failed parts again. */
     public void restartFailed(String connector) throws IOException {
         change(() -> client.restart(connector, true));
     }
 
-    /** Starts the connector and all its tasks again. */
     public void restart(String connector) throws IOException {
         change(() -> client.restart(connector, false));
     }
@@ -104,7 +99,6 @@ public final class ConnectReader {
         }
     }
 
-    /** Stops the connector; its offsets stay. */
     public void stop(String connector) throws IOException {
         change(() -> client.send("PUT", ConnectClient.path(connector) + "/stop"));
     }
@@ -152,7 +146,7 @@ public final class ConnectReader {
         }
     }
 
-    /** The prefix under which the connector has got farthest: that of now, of all that it ever had. */
+    /** The current prefix is the one with the highest offset. */
     private static Optional<String> farthest(JsonNode answer) {
         return StreamSupport.stream(answer.path("offsets").spliterator(), false)
                 .max(Comparator.comparingLong(partition -> offset(partition.path("offset"))

@@ -9,11 +9,9 @@ import java.util.Set;
 /**
  * A Connect cluster to read.
  *
- * @param name as the configuration calls it
- * @param password never shown
- * @param connectors those whose offsets are wanted
- * @param kafka settings of Kafka's client, to see heartbeats and dead letters; empty when that is not wanted
- * @param groups consumer groups whose lag is wanted
+ * @param connectors those whose offsets are read
+ * @param kafka client settings; empty if Kafka is not monitored
+ * @param groups the consumer groups whose lag is read
  */
 public record ConnectTarget(
         String name,
@@ -23,6 +21,10 @@ public record ConnectTarget(
         Set<String> connectors,
         Map<String, String> kafka,
         List<String> groups) {
+
+    public ConnectTarget watching(Set<String> names) {
+        return new ConnectTarget(name, url, user, password, names, kafka, groups);
+    }
 
     @Override
     public String toString() {

@@ -10,13 +10,10 @@ import java.util.OptionalLong;
 /**
  * A database to read.
  *
- * @param name as the configuration calls it
- * @param password never shown; empty when there is none
- * @param slots what is expected in it
- * @param walPath a folder on the WAL's volume, when that is on this machine
- * @param walVolumeBytes the size of the WAL's volume, when it is known and nothing else lies on it
- * @param systemIdentifier the server that it has to be; empty for the one that was seen first
- * @param standbyUrls the standbys that have to keep copies of slots; entered with the same login
+ * @param walPath a local directory on the WAL volume
+ * @param walVolumeBytes the size of a dedicated WAL volume
+ * @param systemIdentifier the expected one; by default the first one seen
+ * @param standbyUrls standbys that must synchronize the slots, read with the same login
  */
 public record DatabaseTarget(
         String name,

@@ -20,14 +20,14 @@ final class DeadLetters {
     private final Map<String, Long> counts = new HashMap<>();
     private final Map<String, NavigableMap<Instant, Long>> times = new HashMap<>();
 
-    /** Records before {@code end} came while no monitor looked. */
+    /** Records before {@code end} predate the monitor. */
     void firstSeen(TopicPartition partition, long end) {
         firstEnds.put(partition, end);
     }
 
     /**
-     * Adds one. It is news from when it is seen, since its record can have the time of a row that waited long. Of one that was
-     * there before the monitor only this is known: it came no earlier than its record's time, nor than the ones before it.
+     * A letter counts from when it is read, because its timestamp may be that of an old row. For a letter that predates the
+     * monitor, the highest timestamp so far is a lower bound.
      */
     void add(ConsumerRecord<?, ?> record, List<String> connectors, Instant now) {
         TopicPartition from = new TopicPartition(record.topic(), record.partition());
@@ -36,7 +36,7 @@ final class DeadLetters {
         Instant since = before && written.isBefore(now) ? written : now;
         for (String connector : connectors) {
             counts.merge(connector, 1L, Long::sum);
-            // By the second, so that a flood of them takes no more memory than a few.
+            // One entry per second bounds memory.
             times.computeIfAbsent(connector, unknown -> new TreeMap<>())
                     .merge(since.truncatedTo(ChronoUnit.SECONDS), 1L, Long::sum);
         }
@@ -46,7 +46,7 @@ final class DeadLetters {
         return counts.getOrDefault(connector, 0L);
     }
 
-    /** How many came when. Those that lie ahead, after the clock was set back, are forgotten. */
+    /** Counts by arrival time. Drops future entries after the clock was set back. */
     Map<Instant, Long> recent(String connector, Instant now) {
         NavigableMap<Instant, Long> all = times.getOrDefault(connector, new TreeMap<>());
         all.headMap(now.minus(KafkaFacts.RECENTLY), true).clear();

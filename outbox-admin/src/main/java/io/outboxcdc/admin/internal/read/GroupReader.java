@@ -26,28 +26,27 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 
-/** Asks the brokers how far consumer groups are. Not thread-safe. */
+/** Reads the lag of consumer groups. Not thread-safe. */
 public final class GroupReader implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupReader.class);
-    private static final Duration BOUND = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final String CONFIG_PROVIDERS = "config.providers";
 
     private final Properties settings;
     private final List<String> groups;
     private @Nullable Admin admin;
-    private String complaint = "";
+    private String lastWarning = "";
 
-    /** Reads these groups, with these settings of Kafka's consumer. */
     public GroupReader(Map<String, String> kafka, List<String> groups) {
         this.groups = groups;
         this.settings = settings(kafka);
         settings.put(AdminClientConfig.CLIENT_ID_CONFIG, PostgresReader.APPLICATION_NAME);
-        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, Long.toString(BOUND.toMillis()));
-        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(BOUND.toMillis()));
+        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, Long.toString(TIMEOUT.toMillis()));
+        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(TIMEOUT.toMillis()));
     }
 
-    /** What an admin client understands of a consumer's settings, and what tells it the secrets in them. */
+    /** The consumer settings that apply to an admin client, including config providers. */
     public static Properties settings(Map<?, ?> kafka) {
         Properties understood = new Properties();
         kafka.forEach((key, value) -> {
@@ -59,14 +58,14 @@ public final class GroupReader implements AutoCloseable {
         return understood;
     }
 
-    /** The lags by group and topic; none when the brokers do not answer, since an old lag would look like a new one. */
+    /** Empty if Kafka is unavailable, rather than stale. */
     public List<GroupLag> read() {
         try {
             List<GroupLag> lags = ask(open());
-            complaint = "";
+            lastWarning = "";
             return lags;
         } catch (KafkaException | ExecutionException e) {
-            complain(String.valueOf(e.getMessage()));
+            warnOnce(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -76,16 +75,16 @@ public final class GroupReader implements AutoCloseable {
     @Override
     public void close() {
         if (admin != null) {
-            admin.close(BOUND);
+            admin.close(TIMEOUT);
         }
     }
 
-    /** Once for each reason, not with each sample. */
-    private void complain(String reason) {
-        if (!reason.equals(complaint)) {
+    /** Logs each reason once. */
+    private void warnOnce(String reason) {
+        if (!reason.equals(lastWarning)) {
             LOG.warn("The lag of the consumer groups {} cannot be read: {}", groups, reason);
         }
-        complaint = reason;
+        lastWarning = reason;
     }
 
     private Admin open() {

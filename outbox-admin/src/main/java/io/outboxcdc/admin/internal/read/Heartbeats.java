@@ -18,10 +18,7 @@ final class Heartbeats {
 
     private final Map<String, Instant> newest = new HashMap<>();
 
-    /**
-     * Adds one. The last record counts and not the latest time: after a clock that ran ahead for a while, nobody would see that no
-     * more heartbeats come.
-     */
+    /** The last record counts, not the highest time: a timestamp in the future would hide an outage. */
     void add(ConsumerRecord<byte[], byte[]> record, List<String> connectors) {
         Instant beat = time(record).orElseGet(() -> Instant.ofEpochMilli(record.timestamp()));
         connectors.forEach(connector -> newest.put(connector, beat));

@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.KafkaFacts;
 import io.outboxcdc.admin.internal.state.Reading;
@@ -9,13 +10,11 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,19 +32,13 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/**
- * Sees heartbeats and dead letters as a consumer of events would, committed ones only. Belongs to no consumer group and
- * commits nothing. Not thread-safe.
- *
- * <p>The time of the newest heartbeat covers the connector, its producer and the brokers. What lies before them, from the
- * WAL to the connector, shows in the slot's confirmation.
- */
+/** Follows committed heartbeats and dead letters, without a consumer group. Not thread-safe. */
 public final class KafkaReader implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaReader.class);
-    private static final Duration BOUND = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final int MOST_POLLS = 20;
+    private static final int MAX_POLLS = 20;
     private static final Pattern TOPIC_SETTING = Pattern.compile(
             "topic\\.(delimiter|heartbeat\\.name)|topic\\.(heartbeat\\.)?prefix|transforms(\\.[^.]+\\.(type|dead\\.letter\\.topic))?");
 
@@ -54,7 +47,7 @@ public final class KafkaReader implements AutoCloseable {
     private final Heartbeats heartbeats = new Heartbeats();
     private final DeadLetters deadLetters = new DeadLetters();
     private final Set<TopicPartition> heartbeatPartitions = new HashSet<>();
-    /** Where to read on after a topic was away. */
+    /** Where to resume after a topic was unavailable. */
     private final Map<TopicPartition, Long> next = new HashMap<>();
 
     private @Nullable Consumer<byte[], byte[]> consumer;
@@ -62,16 +55,12 @@ public final class KafkaReader implements AutoCloseable {
     private int failures;
     private String told = "";
 
-    /** Reads with these settings of Kafka's consumer. */
     public KafkaReader(Map<String, String> kafka) {
-        settings.putAll(kafka);
-        settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
-        settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false");
-        settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, "false");
+        settings.putAll(KafkaClients.settings(kafka));
         settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "latest");
         settings.put(ConsumerConfig.CLIENT_ID_CONFIG, PostgresReader.APPLICATION_NAME);
-        settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, Long.toString(BOUND.toMillis()));
-        settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(BOUND.toMillis()));
+        settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, Long.toString(TIMEOUT.toMillis()));
+        settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(TIMEOUT.toMillis()));
         settings.put(ConsumerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, "5000");
     }
 
@@ -79,7 +68,14 @@ public final class KafkaReader implements AutoCloseable {
         this.consumer = consumer;
     }
 
-    /** What is new since the last reading, added to what was seen before; by the connector's name. */
+    /** Throws {@link KafkaException} unless Kafka answers within five seconds. */
+    public static void requireReachable(Map<?, ?> kafka) {
+        Properties client = KafkaClients.settings(kafka);
+        client.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, "5000");
+        KafkaClients.check(client);
+    }
+
+    /** Cumulative facts by connector name. */
     public Reading<Map<String, KafkaFacts>> read(List<ConnectorFacts> connectors) {
         try {
             Consumer<byte[], byte[]> open = open();
@@ -88,9 +84,9 @@ public final class KafkaReader implements AutoCloseable {
         } catch (KafkaException e) {
             String failure = (e instanceof RetriableException ? "Kafka does not answer: " : "Kafka cannot be read: ")
                     + e.getMessage()
-                    // That of a client that cannot be made is in the cause alone.
+                    // A failure to create the client has its reason in the cause.
                     + (e.getCause() instanceof KafkaException cause ? ": " + cause.getMessage() : "");
-            tell(failure);
+            warnOnce(failure);
             return Reading.unknown(failure);
         }
         failures = 0;
@@ -105,8 +101,8 @@ public final class KafkaReader implements AutoCloseable {
                                 deadLetters.recent(connector.name(), now)))));
     }
 
-    /** Once for each reason, and not of the first try: where everything starts at once, a healthy Kafka can be late. */
-    private void tell(String failure) {
+    /** Logs each reason once. Skips the first failure, which is common at startup. */
+    private void warnOnce(String failure) {
         failures++;
         if (failures > 1 && !failure.equals(told)) {
             LOG.warn("Cannot read heartbeats and dead letters. {}", failure);
@@ -121,12 +117,10 @@ public final class KafkaReader implements AutoCloseable {
         }
     }
 
-    /** The topic that Debezium writes heartbeats of a connector to. */
     static String heartbeatTopic(Map<String, String> config) {
         return Pipeline.of(config).heartbeatTopic().orElse("");
     }
 
-    /** The topics of the dead letters of a connector's routers; empty without such a router. */
     static List<String> deadLetterTopics(Map<String, String> config) {
         return Pipeline.of(config).routers().stream()
                 .filter(router -> !router.stock())
@@ -134,7 +128,7 @@ public final class KafkaReader implements AutoCloseable {
                 .toList();
     }
 
-    /** Those of a connector's settings that name the topics which are read here; none of them is a secret. */
+    /** The settings that name the topics to read. None is a secret. */
     public static Map<String, String> topicSettings(Map<String, String> config) {
         return config.entrySet().stream()
                 .filter(entry -> TOPIC_SETTING.matcher(entry.getKey()).matches())
@@ -144,17 +138,17 @@ public final class KafkaReader implements AutoCloseable {
     private Consumer<byte[], byte[]> open() {
         Consumer<byte[], byte[]> existing = consumer;
         if (existing == null) {
-            existing = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+            existing = KafkaClients.consumer(settings);
             consumer = existing;
         }
         return existing;
     }
 
-    /** Topics appear when they are first written to, so they are looked for until they are there. */
+    /** Topics may be created at their first write, so each sample lists them. */
     private void assign(Consumer<byte[], byte[]> open, List<ConnectorFacts> connectors) {
         Map<TopicPartition, List<String>> wanted = new HashMap<>();
         Set<TopicPartition> ofHeartbeats = new HashSet<>();
-        Map<String, List<PartitionInfo>> topics = open.listTopics(BOUND);
+        Map<String, List<PartitionInfo>> topics = open.listTopics(TIMEOUT);
         for (ConnectorFacts connector : connectors) {
             String heartbeat = heartbeatTopic(connector.config());
             boolean counted =
@@ -164,7 +158,7 @@ public final class KafkaReader implements AutoCloseable {
             for (String name : names) {
                 for (var partition : topics.getOrDefault(name, List.of())) {
                     TopicPartition one = new TopicPartition(name, partition.partition());
-                    // Unless somebody names another one, connectors share a dead-letter topic.
+                    // Connectors share the default dead-letter topic.
                     wanted.computeIfAbsent(one, unknown -> new ArrayList<>()).add(connector.name());
                     if (name.equals(heartbeat)) {
                         ofHeartbeats.add(one);
@@ -188,16 +182,15 @@ public final class KafkaReader implements AutoCloseable {
     }
 
     /**
-     * A little back in heartbeats, so that the last one is seen. Dead letters of the last minutes at first, so that none is
-     * missed in a restart; then all of a new topic, whose records can have an older time. A topic that was away for a moment, as while a
-     * broker starts, is read on.
+     * Heartbeats start just before the end. Dead letters start ten minutes back, to cover a restart; a topic that appears later
+     * starts at its beginning, or where it was left.
      */
     private void place(Consumer<byte[], byte[]> open, Set<TopicPartition> fresh, Set<TopicPartition> ofHeartbeats) {
-        Map<TopicPartition, Long> ends = open.endOffsets(fresh, BOUND);
-        Map<TopicPartition, Long> begins = open.beginningOffsets(fresh, BOUND);
+        Map<TopicPartition, Long> ends = open.endOffsets(fresh, TIMEOUT);
+        Map<TopicPartition, Long> begins = open.beginningOffsets(fresh, TIMEOUT);
         long recently = System.currentTimeMillis() - KafkaFacts.RECENTLY.toMillis();
         Map<TopicPartition, OffsetAndTimestamp> recent = open.offsetsForTimes(
-                fresh.stream().collect(Collectors.toMap(Function.identity(), one -> recently)), BOUND);
+                fresh.stream().collect(Collectors.toMap(Function.identity(), one -> recently)), TIMEOUT);
         long back = 20;
         for (TopicPartition one : fresh) {
             long end = ends.getOrDefault(one, 0L);
@@ -222,7 +215,7 @@ public final class KafkaReader implements AutoCloseable {
         if (connectorsOf.isEmpty()) {
             return;
         }
-        for (int i = 0; i < MOST_POLLS; i++) {
+        for (int i = 0; i < MAX_POLLS; i++) {
             var records = open.poll(POLL);
             if (records.isEmpty()) {
                 return;

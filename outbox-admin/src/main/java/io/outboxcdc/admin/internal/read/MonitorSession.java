@@ -1,15 +1,16 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import org.postgresql.PGConnection;
 import org.postgresql.jdbc.AutoSave;
 
 import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Properties;
+import java.util.Map;
 
 /**
  * A read-only connection with short timeouts. Connection poolers refuse or drop startup options, and session settings would leak
@@ -24,9 +25,8 @@ record MonitorSession(Connection connection, boolean pooled) {
 
     static MonitorSession open(String jdbcUrl, DatabaseTarget target) throws SQLException {
         Connection connection = connect(jdbcUrl, target);
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SHOW row_security")) {
-            boolean pooled = row.next() && row.getString(1).equals("on");
+        try {
+            boolean pooled = Sql.text(connection, "SHOW row_security").equals("on");
             if (pooled) {
                 // The next transaction may run on a server connection that lacks the prepared statement.
                 connection.unwrap(PGConnection.class).setPrepareThreshold(0);
@@ -60,25 +60,25 @@ record MonitorSession(Connection connection, boolean pooled) {
     }
 
     private static Connection connect(String jdbcUrl, DatabaseTarget target) throws SQLException {
-        Properties properties = new Properties();
-        properties.setProperty("user", target.user());
+        Map<String, String> properties = new HashMap<>();
+        properties.put("user", target.user());
         if (!target.password().isEmpty()) {
-            properties.setProperty("password", target.password());
+            properties.put("password", target.password());
         }
-        properties.setProperty("ApplicationName", PostgresReader.APPLICATION_NAME);
-        properties.setProperty("loginTimeout", TIMEOUT_SECONDS);
-        properties.setProperty("connectTimeout", TIMEOUT_SECONDS);
-        properties.setProperty("socketTimeout", TIMEOUT_SECONDS);
-        properties.setProperty("tcpKeepAlive", "true");
-        properties.setProperty("options", "-c default_transaction_read_only=on -c " + String.join(" -c ", SETTINGS));
+        properties.put("ApplicationName", PostgresReader.APPLICATION_NAME);
+        properties.put("loginTimeout", TIMEOUT_SECONDS);
+        properties.put("connectTimeout", TIMEOUT_SECONDS);
+        properties.put("socketTimeout", TIMEOUT_SECONDS);
+        properties.put("tcpKeepAlive", "true");
+        properties.put("options", "-c default_transaction_read_only=on -c " + String.join(" -c ", SETTINGS));
         try {
-            return DriverManager.getConnection(jdbcUrl, properties);
+            return DatabaseAddress.open(jdbcUrl, properties);
         } catch (SQLException e) {
             if (!String.valueOf(e.getMessage()).contains("unsupported startup parameter")) {
                 throw e;
             }
             properties.remove("options");
-            return DriverManager.getConnection(jdbcUrl, properties);
+            return DatabaseAddress.open(jdbcUrl, properties);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.outboxcdc.admin.internal.read;
 
-import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.OutboxFacts;
@@ -14,22 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Reads one database over one connection, which is kept, and made anew with growing pauses after a failure. Everything is
- * bounded: a server that hangs costs seconds. Not thread-safe.
- */
+/** Samples one database over one connection with short timeouts. Not thread-safe. */
 public final class PostgresReader implements AutoCloseable {
 
-    /** How the monitor shows in {@code pg_stat_activity}. */
     public static final String APPLICATION_NAME = "slot-monitor";
 
     private static final Logger LOG = LoggerFactory.getLogger(PostgresReader.class);
@@ -45,7 +38,6 @@ public final class PostgresReader implements AutoCloseable {
     private List<TableName> measured = List.of();
     private int samples;
 
-    /** Reads this database; connects at the first reading. */
     public PostgresReader(DatabaseTarget target) {
         this.target = target;
         this.capabilities = new Capabilities(target.name());
@@ -70,7 +62,7 @@ public final class PostgresReader implements AutoCloseable {
                     .read(publications, Map.copyOf(outboxes), new RelayReading(open).read(tables));
         });
         if (facts.value().filter(ServerFacts::inRecovery).isPresent()) {
-            // It may have been the primary, and the name lead to another server by now.
+            // After a failover, the address may resolve to the new primary.
             connection.close();
         }
         return standbys.isEmpty()
@@ -84,48 +76,39 @@ public final class PostgresReader implements AutoCloseable {
         return connection.attempt(open -> publications.read(open, slot, pipeline));
     }
 
+    /** Makes the next sample read the tables' statistics, which most samples skip. */
+    public void expireTableStatistics() {
+        samples = 0;
+    }
+
     /** The end of the WAL now. */
     public Optional<Lsn> head() {
         return connection
-                .attempt(open -> new Queries(open)
-                        .list(ServerSql.HEAD, row -> Lsn.parse(row.getString(1)))
-                        .get(0))
+                .attempt(open -> Lsn.parse(Sql.text(open, ServerSql.HEAD)))
                 .value();
     }
 
-    /**
-     * Writes a heartbeat into the WAL, so that a reader with nothing to read has something to confirm.
-     *
-     * @throws SQLException when that cannot be
-     */
+    /** Gives an idle connector something to confirm. */
     public void emitHeartbeat() throws SQLException {
-        try (Statement statement = connection.open().createStatement()) {
-            statement.execute(ServerSql.HEARTBEAT);
-        }
+        Sql.execute(connection.open(), ServerSql.HEARTBEAT);
     }
 
-    /**
-     * Notes in {@code outbox_slot} that a slot owes events.
-     *
-     * @return false when there was nothing to note: it was known, is settled, or {@code outboxctl} has moved the slot
-     * @throws SQLException when that cannot be
-     */
-    public boolean keepEvents(ExpectedSlot slot, PendingReplay debt) throws SQLException {
+    /** Suspends retention. Returns false if the replay is already recorded or done, or {@code outboxctl} moved the slot. */
+    public boolean keepEvents(ExpectedSlot slot, PendingReplay replay) throws SQLException {
         Connection open = connection.open();
         open.setAutoCommit(false);
-        try (Statement begin = open.createStatement();
-                PreparedStatement note =
-                        open.prepareStatement(publications.table(slot).rewriteOutbox(ServerSql.KEEP_EVENTS))) {
-            begin.execute(ServerSql.BEGIN_TO_WRITE);
-            note.setString(1, slot.slot());
-            note.setString(2, debt.registered().toString());
-            note.setString(3, debt.movedTo().map(Lsn::toString).orElse(null));
-            try (ResultSet row = note.executeQuery()) {
-                boolean noted = row.next() && row.getBoolean(1);
-                open.commit();
-                open.setAutoCommit(true);
-                return noted;
-            }
+        try {
+            Sql.execute(open, ServerSql.BEGIN_TO_WRITE);
+            boolean marked = Sql.isTrue(
+                    open,
+                    ServerSql.KEEP_EVENTS.formatted(
+                            publications.table(slot).related("keep_events").sql()),
+                    slot.slot(),
+                    replay.registered().toString(),
+                    replay.movedTo().map(Lsn::toString).orElse(null));
+            open.commit();
+            open.setAutoCommit(true);
+            return marked;
         } catch (SQLException e) {
             connection.close();
             throw e;
@@ -138,7 +121,7 @@ public final class PostgresReader implements AutoCloseable {
         standbys.forEach(StandbyReader::close);
     }
 
-    /** One that cannot be read, as while somebody has locked it, stays as it was, and costs the others nothing. */
+    /** A table that cannot be read, such as a locked one, keeps its last values. */
     private void readOutboxes(Connection open) {
         for (ExpectedSlot slot : target.slots()) {
             try {

@@ -1,6 +1,8 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.PublicationFacts;
 import io.outboxcdc.admin.model.Pipeline;
@@ -33,10 +35,22 @@ final class Publications {
 
     PublicationFacts read(Connection connection, ExpectedSlot slot, Pipeline pipeline) throws SQLException {
         pipelines.put(slot, pipeline);
-        PublicationFacts found = new PublicationFacts(
-                pipeline, new CatalogReader(connection).read(pipeline, slot.tableId()), slot.accepted());
+        CatalogReader reader = new CatalogReader(connection);
+        Catalog catalog = reader.read(pipeline, slot.tableId());
+        if (isAnotherPipelinesDefault(slot.tableId(), pipeline, catalog)) {
+            catalog = reader.read(pipeline);
+        }
+        PublicationFacts found = new PublicationFacts(pipeline, catalog, slot.accepted());
         tables.put(slot, found.tables(slot));
         return found;
+    }
+
+    /** Whether connector and publication agree on other tables than the default one. */
+    private static boolean isAnotherPipelinesDefault(TableId expected, Pipeline pipeline, Catalog catalog) {
+        return expected.equals(TableId.parse("outbox"))
+                && !pipeline.isOutbox(expected)
+                && catalog.tables().stream().anyMatch(CatalogTable::published)
+                && catalog.tables().stream().anyMatch(table -> table.id().equals(expected) && !table.published());
     }
 
     /** A slot's outboxes as last read; never empty. */

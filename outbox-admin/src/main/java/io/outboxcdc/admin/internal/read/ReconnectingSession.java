@@ -1,34 +1,35 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.service.ConnectionFailure;
+import io.outboxcdc.sql.internal.Backoff;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 
-/**
- * One connection that reads, kept, and made anew with growing pauses after a failure. Everything on it is bounded. Not
- * thread-safe.
- */
+/** A connection that is opened on demand, and reopened with backoff after a failure. Not thread-safe. */
 final class ReconnectingSession implements AutoCloseable {
 
-    private static final String INSUFFICIENT_PRIVILEGE = "42501";
     private static final String UNDEFINED_OBJECT = "42704";
-    /** The class of such errors. */
+    /** A SQLSTATE class. */
     private static final String LOGIN_REFUSED = "28";
 
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
     private static final Logger LOG = LoggerFactory.getLogger(ReconnectingSession.class);
 
     private final String jdbcUrl;
     private final DatabaseTarget target;
-    private final Backoff backoff = new Backoff();
+    private int failures;
+    private long retryAtNanos = System.nanoTime();
     private @Nullable MonitorSession session;
     private String lastFailure = "not connected yet";
 
-    /** To {@code jdbcUrl}, with the login of {@code target}; connects when it is first asked. */
+    /** Uses the login of {@code target}. */
     ReconnectingSession(String jdbcUrl, DatabaseTarget target) {
         this.jdbcUrl = jdbcUrl;
         this.target = target;
@@ -39,20 +40,20 @@ final class ReconnectingSession implements AutoCloseable {
         T on(Connection connection) throws SQLException;
     }
 
-    /** An answer, or why there is none; after a failure not before a pause that grows. */
+    /** Returns the last failure while backing off. */
     <T> Reading<T> attempt(Query<T> query) {
-        if (session == null && !backoff.mayTry()) {
+        if (session == null && System.nanoTime() - retryAtNanos < 0) {
             return Reading.unknown(lastFailure);
         }
         try {
             T answer = ask(query);
-            backoff.succeeded();
+            failures = 0;
             return Reading.known(answer);
         } catch (SQLException e) {
             lastFailure =
                     ConnectionFailure.why(e) + (e.getSQLState() == null ? "" : " (SQLSTATE " + e.getSQLState() + ")");
             lastFailure = lastFailure.lines().findFirst().orElse(lastFailure);
-            if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+            if (SqlErrors.lacksPrivilege(e)) {
                 lastFailure +=
                         "; the monitor's user needs pg_monitor and the privileges that sql/50_grants.sql grants to"
                                 + " outbox_monitor";
@@ -62,7 +63,7 @@ final class ReconnectingSession implements AutoCloseable {
             }
             return failed();
         } catch (RuntimeException e) {
-            // Whatever it is, it is about this database, and must not cost the others their sample.
+            // One database must not fail the sample of the others.
             String failure = "unexpected error while reading it: " + e;
             if (!failure.equals(lastFailure)) {
                 LOG.warn("Failed to read {}.", target, e);
@@ -72,7 +73,7 @@ final class ReconnectingSession implements AutoCloseable {
         }
     }
 
-    /** The views of the slots fail when one is dropped between two looks that they take; the next time it is not there. */
+    /** Retries once, because the slot views fail if a slot is dropped during the query. */
     private <T> T ask(Query<T> query) throws SQLException {
         try {
             return session().read(query);
@@ -85,7 +86,7 @@ final class ReconnectingSession implements AutoCloseable {
     }
 
     private <T> Reading<T> failed() {
-        backoff.failed();
+        retryAtNanos = System.nanoTime() + BACKOFF.delay(++failures).toNanos();
         close();
         return Reading.unknown(lastFailure);
     }

@@ -59,7 +59,6 @@ final class RelayReading {
                 Math.max(0, row.getDouble("oldest")),
                 row.getInt("attempts"),
                 row.getInt("instances"));
-        return queries.list(table.rewriteOutbox(ServerSql.relay(shards)), mapper)
-                .get(0);
+        return queries.list(ServerSql.relay(table, shards), mapper).get(0);
     }
 }

@@ -4,8 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How long ago the readers of slots last answered. The server tells of an answer only the time that the reader has put into it, and
- * the reader's clock may be wrong: so it counts for how long that time has been the same. Not thread-safe.
+ * The age of each client's last reply. {@code reply_time} is by the client's clock, so only its changes count. Not thread-safe.
  */
 final class Replies {
 
@@ -15,12 +14,7 @@ final class Replies {
 
     private record Reply(String time, long seen) {}
 
-    /**
-     * Seconds since the reader's last answer was first seen.
-     *
-     * @param time in the answer
-     * @param now of {@link System#nanoTime}
-     */
+    /** Seconds since this reply time was first seen. {@code now} is from {@link System#nanoTime}. */
     double age(String slot, String time, long now) {
         Reply reply =
                 last.merge(slot, new Reply(time, now), (known, found) -> known.time.equals(found.time) ? known : found);

@@ -49,7 +49,7 @@ final class ServerReading {
         this.target = target;
         this.replies = replies;
         this.version = connection.getMetaData().getDatabaseMajorVersion();
-        if (version < ServerSql.LEAST_VERSION) {
+        if (version < ServerSql.MIN_VERSION) {
             throw new SQLException("the server is PostgreSQL " + version + ", and 14 or newer is needed");
         }
         this.capabilities = capabilities;
@@ -58,9 +58,9 @@ final class ServerReading {
 
     ServerFacts read(Publications source, Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay)
             throws SQLException {
-        // First, so that a fault is never taken for one of the registration that has mended it meanwhile.
+        // First, so that a fault is never attributed to the registration that repaired it.
         Map<String, SlotRegistration> registered = registered(source);
-        // The slots before the heads: a slot that is read first can only be behind them.
+        // Before the end of the WAL, so that no slot appears to be past it.
         List<SlotFacts> rows = slots();
         Wal wal = wal();
         List<OpenWriter> writers = writers();
@@ -117,7 +117,7 @@ final class ServerReading {
         return queries.list(ServerSql.slots(capabilities), row -> SlotRows.read(row, replies), expected);
     }
 
-    /** The logical slots of this database; one of the same name elsewhere is not the one that is expected. */
+    /** The logical slots of this database. */
     private Map<String, SlotFacts> ours(List<SlotFacts> rows) throws SQLException {
         String database = connection.getCatalog();
         Map<String, SlotFacts> slots = new HashMap<>();

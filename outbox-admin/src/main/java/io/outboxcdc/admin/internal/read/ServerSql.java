@@ -2,6 +2,7 @@ package io.outboxcdc.admin.internal.read;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.read.Capabilities.Source;
+import io.outboxcdc.sql.TableName;
 
 /**
  * The statements, for PostgreSQL 14 to 18. A role with {@code pg_monitor} may run all of them; none takes a lock that a
@@ -9,7 +10,7 @@ import io.outboxcdc.admin.internal.read.Capabilities.Source;
  */
 final class ServerSql {
 
-    static final int LEAST_VERSION = 14;
+    static final int MIN_VERSION = 14;
 
     /** The ends of the WAL; on a standby what has been replayed. */
     private static final String HEADS = """
@@ -23,7 +24,7 @@ final class ServerSql {
     /** A commit must not wait for a standby, which may be the very fault. */
     static final String BEGIN_TO_WRITE = "SET TRANSACTION READ WRITE; SET LOCAL synchronous_commit = local";
 
-    static final String KEEP_EVENTS = "SELECT public.outbox_keep_events(?::name, ?::pg_lsn, ?::pg_lsn)";
+    static final String KEEP_EVENTS = "SELECT %s(?::name, ?::pg_lsn, ?::pg_lsn)";
 
     /**
      * Where and when a timeline began; no row when that is not known any more. The file that says it exactly needs more than
@@ -57,7 +58,7 @@ final class ServerSql {
                 AND w.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = t.name[1]))
             """;
 
-    /** By the statistics' estimate of live rows; the size of a table that somebody has locked is waited for briefly. */
+    /** Row counts are estimates. Waits briefly for a locked table. */
     static final String OUTBOX = """
             WITH tables AS (
                 SELECT c.oid, c.relname, c.relkind, pg_get_expr(c.relpartbound, c.oid) AS bounds
@@ -70,10 +71,7 @@ final class ServerSql {
             ORDER BY t.bounds NULLS FIRST, t.relname
             """.replace("$table", TABLE);
 
-    /**
-     * How long rows find a partition: until the first moment from now on that none covers. Known for a table that is
-     * partitioned by range of one timestamptz column; no row for others, and with a DEFAULT partition.
-     */
+    /** The time until no partition applies. No row unless the key is one timestamptz range and there is no DEFAULT partition. */
     static final String PARTITIONS_AHEAD = """
             WITH root AS MATERIALIZED (
                 SELECT p.partrelid FROM pg_partitioned_table p
@@ -98,8 +96,7 @@ final class ServerSql {
             FROM root CROSS JOIN covered
             """.replace("$table", TABLE);
 
-    /** Only where the upkeep of {@code sql/} was applied. */
-    static final String MAKE_AHEAD = "SELECT extract(epoch FROM make_ahead) FROM public.outbox_upkeep";
+    static final String MAKE_AHEAD = "SELECT extract(epoch FROM make_ahead) FROM %s";
 
     /** The outboxes that have the polling relay's tables, and whether those may be read. */
     static final String RELAY_TABLES = """
@@ -114,7 +111,7 @@ final class ServerSql {
     /** In a transaction: its commit writes the message to disk, from where the slot reads it at once. */
     static final String HEARTBEAT = "SELECT pg_logical_emit_message(true, 'heartbeat', '')";
 
-    /** On a standby: the slots that it could go on with. PostgreSQL 17 and newer. */
+    /** On a standby, the slots that would survive a promotion. */
     static final String READY_COPIES = """
             SELECT slot_name FROM pg_replication_slots s, to_jsonb(s) j
             WHERE pg_is_in_recovery() AND NOT temporary AND wal_status <> 'lost' AND j ->> 'invalidation_reason' IS NULL
@@ -155,10 +152,7 @@ final class ServerSql {
                                 "false"));
     }
 
-    /**
-     * All slots; the monitor looks for the expected ones, and for whatever else holds WAL. The files are those of the expected
-     * ones alone, whose names are the parameter: the folder of a slot that is dropped just then is an error.
-     */
+    /** All slots. Spill files are listed only for those in the parameter, because a concurrent drop fails the listing. */
     static String slots(Capabilities server) {
         // A crash resets the counters. It also ends the connection, whose start stands in for the reset time.
         String session = "(SELECT backend_start AS stats_reset FROM pg_stat_activity WHERE pid = pg_backend_pid())";
@@ -188,23 +182,25 @@ final class ServerSql {
                         server.sql(Source.WAL_STATISTICS, "pg_stat_wal", session));
     }
 
-    /**
-     * What the relay has not published: the first of each shard by the relay's own index, in which the number of shards is a
-     * literal. Where there are more, the index's size says how many.
-     */
-    static String relay(int shards) {
+    /** Reads the oldest rows of each shard by the relay's index, which needs the shard count as a literal, and estimates the rest. */
+    static String relay(TableName outbox, int shards) {
         return """
                 SELECT greatest(sum(w.rows), CASE WHEN max(w.rows) = 1000 THEN
-                        (SELECT reltuples FROM pg_class WHERE oid = to_regclass('public.outbox_unpublished')) END)::bigint
+                        (SELECT reltuples FROM pg_class WHERE oid = to_regclass(%2$s)) END)::bigint
                         AS waiting,
                     coalesce(extract(epoch FROM clock_timestamp() - min(w.oldest)), 0) AS oldest,
                     coalesce(max(w.attempts), 0) AS attempts,
-                    (SELECT count(*) FROM public.outbox_relay WHERE alive_until > clock_timestamp()) AS instances
+                    (SELECT count(*) FROM %3$s WHERE alive_until > clock_timestamp()) AS instances
                 FROM generate_series(0, %1$d - 1) AS s (shard) CROSS JOIN LATERAL (
                     SELECT count(*) AS rows, min(created_at) AS oldest, max(attempts) AS attempts FROM (
-                        SELECT created_at, attempts FROM public.outbox
-                        WHERE public.outbox_shard_of(aggregate_id, %1$d) = s.shard AND published_at IS NULL
+                        SELECT created_at, attempts FROM %4$s
+                        WHERE %5$s(aggregate_id, %1$d) = s.shard AND published_at IS NULL
                         ORDER BY seq LIMIT 1000) AS first) AS w
-                """.formatted(shards);
+                """.formatted(
+                        shards,
+                        outbox.related("unpublished").literal(),
+                        outbox.related("relay").sql(),
+                        outbox.sql(),
+                        outbox.related("shard_of").sql());
     }
 }

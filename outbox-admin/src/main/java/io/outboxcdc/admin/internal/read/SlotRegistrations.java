@@ -2,6 +2,8 @@ package io.outboxcdc.admin.internal.read;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.model.TableId;
@@ -30,23 +32,23 @@ public final class SlotRegistrations {
 
     private SlotRegistrations() {}
 
-    /** The text whose {@code hashtextextended(text, 0)} is the advisory lock of a running recovery. */
-    public static String recoveryLock(String slot) {
-        return "outboxctl slot recover " + slot;
-    }
-
     /** Empty if the slot is not registered, or this role cannot read a registry. */
     public static Optional<SlotRegistration> read(Connection connection, TableId outbox, String slot)
             throws SQLException {
         CatalogReader catalog = new CatalogReader(connection);
-        TableId registry = new TableId(outbox.schema(), outbox.name() + "_slot");
-        TableId log = new TableId(outbox.schema(), outbox.name() + "_slot_log");
+        TableId registry = Sql.related(outbox, "slot");
+        TableId log = Sql.related(outbox, "slot_log");
         if (!catalog.isReadable(registry)) {
             return Optional.empty();
         }
         String sql = SQL.formatted(
                 catalog.isReadable(log) ? MOVED_ON_PURPOSE.formatted(log.sql()) : "false", registry.sql());
-        return new Queries(connection).first(sql, SlotRegistrations::of, recoveryLock(slot), slot);
+        return new Queries(connection)
+                .first(
+                        sql,
+                        SlotRegistrations::of,
+                        AdvisoryLock.slotRecovery(slot).name(),
+                        slot);
     }
 
     private static SlotRegistration of(ResultSet row) throws SQLException {

@@ -1,14 +1,11 @@
 package io.outboxcdc.admin.internal.read;
 
-import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.ServerFacts.Standby;
 
-import java.sql.ResultSet;
-import java.sql.Statement;
-import java.util.HashSet;
 import java.util.Set;
 
-/** Reads which slots a standby could go on with after a failover. Not thread-safe. */
+/** Reads which slots would survive a standby's promotion. Not thread-safe. */
 final class StandbyReader implements AutoCloseable {
 
     private final String address;
@@ -20,17 +17,7 @@ final class StandbyReader implements AutoCloseable {
     }
 
     Standby read() {
-        Reading<Set<String>> ready = connection.attempt(open -> {
-            try (Statement statement = open.createStatement();
-                    ResultSet rows = statement.executeQuery(ServerSql.READY_COPIES)) {
-                Set<String> names = new HashSet<>();
-                while (rows.next()) {
-                    names.add(rows.getString(1));
-                }
-                return names;
-            }
-        });
-        return new Standby(address, ready);
+        return new Standby(address, connection.attempt(open -> Set.copyOf(Sql.texts(open, ServerSql.READY_COPIES))));
     }
 
     @Override

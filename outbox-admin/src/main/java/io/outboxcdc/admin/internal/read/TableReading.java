@@ -88,7 +88,10 @@ final class TableReading {
                         .isReadable(new TableId(
                                 table.schema(), table.related("upkeep").table()))
                 ? new Queries(connection)
-                        .first(table.rewriteOutbox(ServerSql.MAKE_AHEAD), row -> row.getDouble(1))
+                        .first(
+                                ServerSql.MAKE_AHEAD.formatted(
+                                        table.related("upkeep").sql()),
+                                row -> row.getDouble(1))
                         .orElse(MAKE_AHEAD_SECONDS)
                 : MAKE_AHEAD_SECONDS;
     }

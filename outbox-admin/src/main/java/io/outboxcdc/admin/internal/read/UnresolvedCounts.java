@@ -1,28 +1,38 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.connect.Poll;
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.admin.inbox.ParkedMessages;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Backlog;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.PublicationFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.admin.model.TableId;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Counts one database's unresolved dead letters and parked inbox messages. It has its own thread and connection, because a flood of
@@ -32,24 +42,31 @@ public final class UnresolvedCounts implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnresolvedCounts.class);
 
+    private static final String OUTBOX_SCHEMAS = """
+            SELECT nspname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid
+            WHERE right(relname, 5) = '_slot' AND attname = 'registered_lsn'""";
+
     private final DatabaseTarget database;
-    private final List<ConnectTarget> clusters;
+    private final Function<ExpectedSlot, Map<String, String>> kafka;
     private final ReconnectingSession connection;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
         Thread daemon = new Thread(work, "unresolved-counts");
         daemon.setDaemon(true);
         return daemon;
     });
-    private final Map<String, TopicScanner> scanners = new HashMap<>();
+    private final Map<Map<String, String>, TopicScanner> scanners = new HashMap<>();
     private final Map<String, DeadLetterReader> readers = new HashMap<>();
     private final Map<String, String> problems = new HashMap<>();
     private final Map<String, Map<String, Long>> letters = new ConcurrentHashMap<>();
+    private final Map<String, Reading<Long>> lettersByPipeline = new ConcurrentHashMap<>();
+    private final Map<String, Reading<Long>> parkedByPipeline = new ConcurrentHashMap<>();
     private volatile OptionalLong parked = OptionalLong.empty();
-    private Future<?> reading = CompletableFuture.completedFuture(null);
+    private volatile Future<?> reading = CompletableFuture.completedFuture(null);
 
-    public UnresolvedCounts(DatabaseTarget database, List<ConnectTarget> clusters) {
+    /** {@code kafka} gives the client settings for a slot's dead letters, or none. */
+    public UnresolvedCounts(DatabaseTarget database, Function<ExpectedSlot, Map<String, String>> kafka) {
         this.database = database;
-        this.clusters = clusters;
+        this.kafka = kafka;
         this.connection = new ReconnectingSession(database.jdbcUrl(), database);
     }
 
@@ -58,6 +75,21 @@ public final class UnresolvedCounts implements AutoCloseable {
         if (reading.isDone() && !thread.isShutdown()) {
             reading = thread.submit(() -> read(bySlot));
         }
+    }
+
+    /** Waits for the running read. */
+    public void await(Duration atMost) {
+        Poll.until(reading::isDone, atMost);
+    }
+
+    /** The latest results by {@link ExpectedSlot#key()}, and for the whole database by its name. */
+    public Map<String, Backlog> backlogs() {
+        Map<String, Backlog> all = new HashMap<>();
+        all.put(database.name(), backlog(database.name(), false));
+        database.slots()
+                .forEach(slot -> all.put(
+                        slot.key(), backlog(slot.key(), !kafka.apply(slot).isEmpty())));
+        return all;
     }
 
     /** By slot and reason. */
@@ -83,55 +115,99 @@ public final class UnresolvedCounts implements AutoCloseable {
         reading.cancel(true);
     }
 
+    private Backlog backlog(String key, boolean withKafka) {
+        return new Backlog(
+                withKafka ? Optional.of(lettersByPipeline.getOrDefault(key, Backlog.NOT_COUNTED)) : Optional.empty(),
+                parkedByPipeline.getOrDefault(key, Backlog.NOT_COUNTED));
+    }
+
     private void read(Map<String, PublicationFacts> bySlot) {
-        attempt("parked messages", open -> {
-            ParkedMessages messages = ParkedMessages.read(open);
-            parked = OptionalLong.of(messages.total());
-            return messages.unreadable().isEmpty()
-                    ? ""
-                    : "no access to " + messages.unreadable() + ". " + ParkedMessages.UNREADABLE_FIX;
-        });
+        Reading<ParkedMessages> messages = connection.attempt(ParkedMessages::read);
+        messages.value().ifPresent(found -> parked = OptionalLong.of(found.total()));
+        parkedByPipeline.put(
+                database.name(), logged("parked messages", messages.flatMap(found -> countParked(found, Set.of()))));
+        List<String> schemas = connection
+                .attempt(open -> Sql.texts(open, OUTBOX_SCHEMAS))
+                .value()
+                .orElse(List.of());
+        for (ExpectedSlot slot : database.slots()) {
+            Set<String> foreign = new HashSet<>(schemas);
+            Optional.ofNullable(bySlot.get(slot.slot()))
+                    .map(facts -> facts.tables(slot))
+                    .orElse(List.of(slot.tableId()))
+                    .forEach(table -> foreign.remove(table.schema()));
+            parkedByPipeline.put(slot.key(), messages.flatMap(found -> countParked(found, foreign)));
+        }
         for (ExpectedSlot slot : database.slots()) {
             PublicationFacts facts = bySlot.get(slot.slot());
-            String name =
-                    slot.connector().map(ExpectedSlot.ConnectorRef::cluster).orElse("");
-            if (facts != null && facts.pipeline().configured()) {
-                clusters.stream()
-                        .filter(cluster ->
-                                cluster.name().equals(name) && !cluster.kafka().isEmpty())
-                        .forEach(cluster -> attempt(
+            // A connector names its dead-letter topics, so its configuration must be known.
+            if (facts != null
+                    && !kafka.apply(slot).isEmpty()
+                    && (facts.pipeline().configured() || slot.connector().isEmpty())) {
+                lettersByPipeline.put(
+                        slot.key(),
+                        logged(
                                 "dead letters of slot " + slot.slot(),
-                                open -> countLetters(open, slot, facts, cluster)));
+                                connection
+                                        .attempt(open -> countLetters(open, slot, facts))
+                                        .flatMap(count -> count)));
             }
         }
     }
 
-    private String countLetters(Connection open, ExpectedSlot slot, PublicationFacts facts, ConnectTarget cluster)
-            throws SQLException {
+    /** An inbox in the schema of another pipeline's outbox belongs to that service. */
+    private static Reading<Long> countParked(ParkedMessages messages, Set<String> foreignSchemas) {
+        long total = messages.counts().stream()
+                .filter(count -> !foreignSchemas.contains(count.inbox().schema()))
+                .mapToLong(ParkedMessages.Count::messages)
+                .sum();
+        List<TableId> unreadable = messages.unreadable().stream()
+                .filter(table -> !foreignSchemas.contains(table.schema()))
+                .toList();
+        return total > 0 || unreadable.isEmpty()
+                ? Reading.known(total)
+                : Reading.unknown("cannot read " + unreadable + ". " + ParkedMessages.UNREADABLE_FIX);
+    }
+
+    private Reading<Long> countLetters(Connection open, ExpectedSlot slot, PublicationFacts facts) throws SQLException {
         if (Shard.of(slot.slot()).follows(letters.keySet().stream())) {
             letters.put(slot.slot(), Map.of());
-            return "";
+            return Reading.known(0L);
         }
         try {
-            TopicScanner kafka = scanners.computeIfAbsent(cluster.name(), first -> new TopicScanner(cluster.kafka()));
-            letters.put(
-                    slot.slot(),
-                    readers.computeIfAbsent(slot.slot(), first -> new DeadLetterReader(kafka))
-                            .unresolved(
-                                    open, facts.tables(slot), facts.pipeline().deadLetterTopics()));
-            return "";
+            if (!readers.containsKey(slot.slot())) {
+                KafkaReader.requireReachable(kafka.apply(slot));
+            }
+            TopicScanner scanner = scanners.computeIfAbsent(kafka.apply(slot), TopicScanner::new);
+            List<String> topics =
+                    facts.pipeline().configured() ? facts.pipeline().deadLetterTopics() : usualTopics(slot);
+            Map<String, Long> byReason = readers.computeIfAbsent(slot.slot(), first -> new DeadLetterReader(scanner))
+                    .unresolved(open, facts.tables(slot), topics);
+            letters.put(slot.slot(), byReason);
+            return Reading.known(
+                    byReason.values().stream().mapToLong(Long::longValue).sum());
         } catch (KafkaException e) {
             // The class stays the same between attempts; messages contain times.
-            return Objects.requireNonNullElse(e.getCause(), e).getClass().getSimpleName() + " from Kafka";
+            return Reading.unknown(
+                    Objects.requireNonNullElse(e.getCause(), e).getClass().getSimpleName() + " from Kafka");
         }
     }
 
-    /** Runs a query that returns its problem, if any, and logs each problem once. */
-    private void attempt(String what, ReconnectingSession.Query<String> query) {
-        Reading<String> result = connection.attempt(query);
-        String problem = result.value().or(result::reason).orElse("");
+    /** The shipped topic, and the one that {@code outboxctl init} pairs with this slot. */
+    private static List<String> usualTopics(ExpectedSlot slot) {
+        String name = Shard.of(slot.slot()).base().replaceFirst("_outbox$", "");
+        return Stream.of("outbox", name, name.replace('_', '-'))
+                .distinct()
+                .map(prefix -> prefix + ".dead-letter")
+                .toList();
+    }
+
+    /** Logs each problem once. */
+    private Reading<Long> logged(String what, Reading<Long> count) {
+        String problem = count.reason().orElse("");
         if (!problem.equals(problems.put(what, problem)) && !problem.isEmpty() && !thread.isShutdown()) {
             LOG.warn("Cannot count the {} in {}: {}", what, database, problem);
         }
+        return count;
     }
 }

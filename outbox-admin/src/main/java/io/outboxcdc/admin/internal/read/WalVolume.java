@@ -5,10 +5,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.util.OptionalLong;
 
-/**
- * The volume that the WAL lies on, which SQL does not tell. Of a folder on this machine, or of the size that the
- * configuration gives; else not known, and then nothing is invented.
- */
+/** The size of the WAL volume, from a local directory or the configuration. SQL does not report it. */
 record WalVolume(OptionalLong free, OptionalLong total) {
 
     private static final WalVolume UNKNOWN = new WalVolume(OptionalLong.empty(), OptionalLong.empty());

@@ -1,7 +1,4 @@
-/**
- * Reads PostgreSQL, Kafka Connect and Kafka. Each source has one object that owns its connection; an answer, or the reason
- * why there is none, comes back as a {@link io.outboxcdc.admin.internal.state.Reading}.
- */
+/** Readers of PostgreSQL, Kafka Connect and Kafka. Each owns its connection, and returns failures as values. */
 @NullMarked
 package io.outboxcdc.admin.internal.read;
 

@@ -47,7 +47,6 @@ public final class Sampler {
     private final Map<String, SlotTrack> slots = new LinkedHashMap<>();
     private final Map<String, Map<String, ConnectorFacts>> connectors = new HashMap<>();
 
-    /** Samples these databases and clusters. */
     public Sampler(
             Clock clock, Sources sources, List<DatabaseTarget> databases, Thresholds thresholds, Duration interval) {
         this.clock = clock;
@@ -61,17 +60,12 @@ public final class Sampler {
         }
     }
 
-    /**
-     * What is remembered, for the state file.
-     *
-     * @param topics the settings that name the topics of each connector; empty in files of former versions
-     */
+    /** Part of the state file. Older files lack {@code topics}, the settings that name each connector's topics. */
     public record Saved(
             Map<String, ServerTrack.Saved> servers,
             Map<String, SlotTrack.Saved> slots,
             Optional<Map<String, Map<String, String>>> topics) {}
 
-    /** What has to survive a restart. */
     public Saved save() {
         Map<String, ServerTrack.Saved> ofServers = new LinkedHashMap<>();
         servers.forEach((name, track) -> ofServers.put(name, track.save()));
@@ -80,7 +74,7 @@ public final class Sampler {
         return new Saved(ofServers, ofSlots, Optional.of(sources.topicSettings()));
     }
 
-    /** Goes on where a former run ended; what the configuration no longer names is forgotten. */
+    /** Ignores databases and slots that are no longer configured. */
     public void restore(Saved saved) {
         saved.servers().forEach((name, track) -> {
             if (servers.containsKey(name)) {
@@ -105,7 +99,7 @@ public final class Sampler {
         return all;
     }
 
-    /** Reads everything, in the order that {@link Observation} asks for, and judges it. */
+    /** Reads all sources in the order that {@link Observation} requires, and evaluates them. */
     public Snapshot sample() {
         Instant begin = clock.instant();
         Map<String, Reading<ServerFacts>> facts = sources.readDatabases();
@@ -132,7 +126,7 @@ public final class Sampler {
                         .toList());
     }
 
-    /** Of each slot the one that its connector reads, whichever the configuration names, and what the connector takes of it. */
+    /** The publications that the connectors read, which may differ from the configured ones. */
     private Map<String, PublicationFacts> publications(String database, ServerFacts server) {
         Map<String, PublicationFacts> publications = new HashMap<>(server.publications());
         for (SlotTrack track : slots.values()) {
@@ -141,7 +135,7 @@ public final class Sampler {
             if (!slot.database().equals(database) || connector.isEmpty()) {
                 continue;
             }
-            // One that cannot be read now is not known, which is no fault of it.
+            // An unreadable publication is unknown, not broken.
             Pipeline pipeline = connector.get().pipelineOf(slot);
             Optional.ofNullable(publications.remove(slot.slot()))
                     .filter(found -> found.pipeline().equals(pipeline))
@@ -221,7 +215,7 @@ public final class Sampler {
                 : cluster.connectors().map(all -> Optional.ofNullable(all.get(reference.name())));
     }
 
-    /** Of a connector that is not there too: its series must be. */
+    /** Also present for a missing connector, so that its metrics are exported. */
     static Optional<Reading<KafkaFacts>> kafka(ConnectorRef reference, Map<String, ClusterReading> clusters) {
         return Optional.ofNullable(clusters.get(reference.cluster()))
                 .flatMap(ClusterReading::kafka)

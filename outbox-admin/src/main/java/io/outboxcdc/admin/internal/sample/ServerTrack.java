@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/** What is remembered of a server from sample to sample. Not thread-safe. */
+/** A server's history. Not thread-safe. */
 final class ServerTrack {
 
     private static final double MILLIS = 1000;
@@ -37,13 +37,7 @@ final class ServerTrack {
         this.intervalMillis = interval.toMillis();
     }
 
-    /**
-     * What goes into the state file.
-     *
-     * @param expectedSeen when the server of {@code identifier} last answered; empty in files of former versions
-     * @param timeline the latest that was seen; empty in files of former versions
-     * @param started when the server had come up that was seen last; empty in files of former versions
-     */
+    /** Part of the state file. {@code expectedSeen} is when the server with this identifier last responded. */
     record Saved(
             Optional<String> identifier,
             Optional<Instant> expectedSeen,
@@ -82,15 +76,14 @@ final class ServerTrack {
             promotion = restored(now, facts);
         }
         started = Optional.of(facts.started());
-        // One that the configuration names was meant, and is the one to expect also when it names none any more.
+        // A configured identifier remains the expected one after the option is removed.
         if (identifier.orElse("").isEmpty() || target.systemIdentifier().equals(found) || isRegisteredSince(facts)) {
             identifier = found;
         }
         if (identifier.equals(found)) {
             expectedSeen = Optional.of(now);
         }
-        // Another server, or one that was restored, has a line of its own; positions of the old one say nothing about
-        // it.
+        // Earlier positions do not apply to another or a restored server.
         if (another
                 || heads.latest()
                         .map(last -> last.value() > facts.flushed().position())
@@ -102,7 +95,7 @@ final class ServerTrack {
         held.add(now.toEpochMilli(), facts.heldBytes());
     }
 
-    /** Whoever registers a slot here after the expected server was gone goes on with this one, as after a restore of a dump. */
+    /** Registering a slot on a new server acknowledges the change, as after restoring a dump. */
     private boolean isRegisteredSince(ServerFacts facts) {
         return expectedSeen
                 .filter(last -> facts.registered().values().stream()
@@ -110,7 +103,7 @@ final class ServerTrack {
                 .isPresent();
     }
 
-    /** A standby is of the timeline of its primary, and the former primary of an older one: neither was promoted. */
+    /** Neither a standby nor a former primary on an older timeline indicates a promotion. */
     private void follow(ServerFacts facts, boolean another) {
         if (facts.inRecovery()) {
             return;
@@ -123,16 +116,13 @@ final class ServerTrack {
         }
     }
 
-    /**
-     * A copy of the server's disk that was put in its place has the same timeline, and may have written past the old end of the WAL before
-     * anybody looks. It has come up where its own WAL ended, which no start of the server itself does before that end.
-     */
+    /** A restored disk keeps its timeline. It is recognized by a startup checkpoint before the last known end of the WAL. */
     private Optional<Promotion> restored(Instant now, ServerFacts facts) {
         return heads.latest()
                 .filter(last ->
                         !facts.inRecovery() && started.isPresent() && !started.equals(Optional.of(facts.started())))
                 .filter(last -> facts.checkpoint().position() < last.value())
-                // What was stored until the last sample counts, and nothing that came later.
+                // Only offsets up to the previous sample count.
                 .map(last -> new Promotion(facts.checkpoint(), (now.toEpochMilli() - last.millis() - 1) / MILLIS));
     }
 
@@ -141,7 +131,7 @@ final class ServerTrack {
         return promotion;
     }
 
-    /** What says that this is another server than the one that was expected. */
+    /** The evidence that this is not the expected server. */
     Optional<String> change() {
         Optional<String> wanted = target.systemIdentifier().or(() -> identifier);
         Optional<String> found = lastKnown.map(ServerFacts::systemIdentifier);

@@ -11,23 +11,15 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/**
- * One expected slot after a sample.
- *
- * @param since when the state began
- * @param observation what the state was decided from
- * @param measures sizes and lags; those of the last sample that could be read
- */
+/** A slot's state and when it began. The measures are from the last successful sample. */
 public record SlotStatus(StateFinding finding, Instant since, Observation observation, Measures measures) {
 
     /**
-     * What is measured of a slot.
+     * A slot's measures.
      *
-     * @param facts the slot itself; empty when it is missing or was never read
-     * @param offsetGapBytes how far the slot is beyond the stored offset
-     * @param offsetAheadBytes how far the stored offset is beyond the server's WAL
-     * @param growth bytes a second that the held WAL grows; empty while that is not known
-     * @param spilledRecently bytes that the decoder has spilled in the last ten minutes
+     * @param facts empty if the slot is missing or was never read
+     * @param growth of retained WAL, in bytes per second
+     * @param spilledRecently bytes in the last ten minutes
      */
     public record Measures(
             Optional<SlotFacts> facts,
@@ -41,12 +33,10 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
             Forecast forecast,
             long spilledRecently) {
 
-        /** Nothing was measured yet. */
         public static final Measures NONE = new Measures(
                 Optional.empty(), 0, 0, 0, new TimeLag(0, false), 0, 0, OptionalDouble.empty(), Forecast.NONE, 0);
     }
 
-    /** The slot that this is about. */
     public ExpectedSlot expected() {
         return observation.expected();
     }

@@ -24,12 +24,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** What is remembered of an expected slot from sample to sample. Not thread-safe. */
+/** A slot's history. Not thread-safe. */
 final class SlotTrack {
 
     private static final Duration RECENTLY = Duration.ofMinutes(10);
-    /** In less time hardly any connector starts, confirms and dies. */
-    private static final Duration LATELY = Duration.ofSeconds(30);
+    /** Too short for a connector to start, confirm and stop unnoticed. */
+    private static final Duration MAX_SAMPLE_GAP = Duration.ofSeconds(30);
 
     private static final double MILLIS = 1000;
 
@@ -86,10 +86,7 @@ final class SlotTrack {
         return unconfirmed;
     }
 
-    /**
-     * To be called before the first sample of a server that was promoted or restored is remembered. A connector can have found
-     * it before the monitor, so only what was stored before the promotion counts.
-     */
+    /** Precedes the first sample after a promotion. Later offsets do not count: the connector may have reconnected first. */
     void promoted(Instant now, Promotion promotion) {
         if (taskChecksContinuity) {
             return;
@@ -110,7 +107,7 @@ final class SlotTrack {
         SlotMemory last = memory.orElseGet(() -> SlotMemory.begin(now));
         boolean lately = unconfirmed
                 .latest()
-                .filter(point -> now.toEpochMilli() - point.millis() <= LATELY.toMillis())
+                .filter(point -> now.toEpochMilli() - point.millis() <= MAX_SAMPLE_GAP.toMillis())
                 .isPresent();
         SlotMemory before = lately ? last : last.unseen();
         SlotMemory after = server.map(facts -> before.after(
@@ -118,7 +115,7 @@ final class SlotTrack {
                         facts,
                         slot,
                         offset,
-                        // The connector was led to another one: that is not one that was made anew.
+                        // Switching to another publication is not a recreation.
                         Optional.ofNullable(facts.publications().get(expected.slot()))
                                 .filter(found -> found.name().equals(expected.publication()))))
                 .orElse(before);
@@ -126,7 +123,6 @@ final class SlotTrack {
         return after;
     }
 
-    /** Whether the server works for the reader, by what it had sent and spilled in the sample before. */
     boolean isBeingDecoded(Instant now, Optional<SlotFacts> slot) {
         long millis = now.toEpochMilli();
         slot.flatMap(SlotFacts::decoding).ifPresent(decoding -> spilled.add(millis, decoding.spillBytes()));
@@ -172,7 +168,7 @@ final class SlotTrack {
                 spilledRecently(millis));
     }
 
-    /** The counter's rise; one that has fallen was reset, and has risen by what it shows. */
+    /** The counter's increase, allowing for resets. */
     private long spilledRecently(long now) {
         long sum = 0;
         Optional<Point> before = Optional.empty();

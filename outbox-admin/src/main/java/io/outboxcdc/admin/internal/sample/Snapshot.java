@@ -15,11 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/**
- * All that one sample found. Immutable.
- *
- * @param duration how long taking it took
- */
+/** One sample of all sources. */
 public record Snapshot(
         Instant time,
         Duration duration,
@@ -30,13 +26,7 @@ public record Snapshot(
     /** Before the first sample. */
     public static final Snapshot NONE = new Snapshot(Instant.EPOCH, Duration.ZERO, List.of(), List.of(), List.of());
 
-    /**
-     * One database.
-     *
-     * @param lastKnown what the server last said; empty when it never answered
-     * @param diskFullSeconds until the WAL's volume is full; empty when that is not foreseeable
-     * @param preflight settings that make a fault worse
-     */
+    /** One database. {@code lastKnown} is its last successful sample. */
     public record DatabaseStatus(
             String name,
             Reading<ServerFacts> reading,
@@ -47,10 +37,9 @@ public record Snapshot(
     /**
      * One Connect cluster.
      *
-     * @param lastKnown the connectors as Connect last told of them; none when it never answered
-     * @param watched the connectors that slots expect
-     * @param kafka by the connector's name; an outer empty when Kafka is not watched
-     * @param lags of the consumer groups that are watched
+     * @param lastKnown from the last successful sample
+     * @param watched the connectors of monitored slots
+     * @param kafka by connector name; empty if Kafka is not monitored
      */
     public record ClusterStatus(
             String name,
@@ -60,15 +49,14 @@ public record Snapshot(
             Optional<Reading<Map<String, KafkaFacts>>> kafka,
             List<GroupLag> lags) {
 
-        /** Whether Kafka Connect has told the offset of a connector, which it reads from Kafka. */
-        public boolean connectHearsFromKafka() {
+        /** Connect reads offsets from Kafka, so any offset proves that it can. */
+        public boolean connectReadsKafka() {
             return reading.value().stream()
                     .flatMap(connectors -> connectors.values().stream())
                     .anyMatch(connector -> connector.offset().value().isPresent());
         }
     }
 
-    /** What the server of a slot last said; empty when it never answered. */
     public Optional<ServerFacts> lastKnown(ExpectedSlot slot) {
         return databases.stream()
                 .filter(database -> database.name().equals(slot.database()))
@@ -76,14 +64,14 @@ public record Snapshot(
                 .flatMap(DatabaseStatus::lastKnown);
     }
 
-    /** Who holds WAL on a database's server beside the slots that are watched, the one that holds most first. */
+    /** What retains WAL besides the monitored slots, largest first. */
     public List<Holder> otherHolders(DatabaseStatus database) {
         return database.lastKnown().stream()
                 .flatMap(server -> server.holders().stream().filter(holder -> !isWatched(server, holder)))
                 .toList();
     }
 
-    /** Several databases of one server can have a slot each; no two slots of a server have the same name. */
+    /** Slot names are unique across the databases of a server. */
     private boolean isWatched(ServerFacts server, Holder holder) {
         return slots.stream()
                 .map(SlotStatus::expected)

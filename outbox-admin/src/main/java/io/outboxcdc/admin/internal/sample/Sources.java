@@ -14,7 +14,6 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.admin.internal.state.GroupLag;
 import io.outboxcdc.admin.internal.state.KafkaFacts;
 import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.PendingReplay;
 import io.outboxcdc.admin.internal.state.PublicationFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.ServerFacts;
@@ -23,8 +22,6 @@ import io.outboxcdc.admin.model.Pipeline;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
-/** All readers, each kind of them asked side by side, so that one that hangs costs the others nothing but its bound. */
+/** Runs the readers concurrently, so that their timeouts do not add up. */
 public final class Sources implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Sources.class);
@@ -49,13 +46,13 @@ public final class Sources implements AutoCloseable {
     private final Map<String, KafkaSettings> kafkaSettings = new LinkedHashMap<>();
     private final Map<String, GroupReader> groups = new LinkedHashMap<>();
     private final Map<String, Map<String, ConnectorFacts>> watched = new ConcurrentHashMap<>();
+    private final Map<String, String> knownFailures = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
         Thread thread = new Thread(work, "slot-monitor-reader");
         thread.setDaemon(true);
         return thread;
     });
 
-    /** Readers for these databases and clusters; nothing is connected yet. */
     public Sources(List<DatabaseTarget> databases, List<ConnectTarget> clusters) {
         databases.forEach(target -> this.databases.put(target.name(), new PostgresReader(target)));
         for (ConnectTarget target : clusters) {
@@ -71,7 +68,6 @@ public final class Sources implements AutoCloseable {
         }
     }
 
-    /** What one cluster and its Kafka say. */
     record ClusterReading(
             ConnectTarget target,
             Reading<Map<String, ConnectorFacts>> connectors,
@@ -79,17 +75,15 @@ public final class Sources implements AutoCloseable {
             List<GroupLag> lags) {}
 
     Map<String, Reading<ServerFacts>> readDatabases() {
-        return sideBySide(databases, PostgresReader::read);
+        return concurrently(databases, PostgresReader::read);
     }
 
     Map<String, Optional<Lsn>> readHeads() {
-        return sideBySide(databases, PostgresReader::head);
+        return concurrently(databases, PostgresReader::head);
     }
 
     Optional<PublicationFacts> readPublication(ExpectedSlot slot, Pipeline pipeline) {
-        return Objects.requireNonNull(databases.get(slot.database()), slot.database())
-                .publication(slot, pipeline)
-                .value();
+        return database(slot.database()).publication(slot, pipeline).value();
     }
 
     Optional<KafkaCluster> kafkaSettings(String cluster) {
@@ -97,10 +91,10 @@ public final class Sources implements AutoCloseable {
     }
 
     Map<String, ClusterReading> readClusters(Map<String, Map<String, SlotPosition>> slots) {
-        return sideBySide(targets, target -> readCluster(target, slots.getOrDefault(target.name(), Map.of())));
+        return concurrently(targets, target -> readCluster(target, slots.getOrDefault(target.name(), Map.of())));
     }
 
-    /** The settings that name the topics of each connector, by {@link ConnectorRef#toString()}, as Kafka Connect told last. */
+    /** The last known topic settings, by {@link ConnectorRef#toString()}. */
     Map<String, Map<String, String>> topicSettings() {
         Map<String, Map<String, String>> settings = new HashMap<>();
         watched.forEach((cluster, connectors) -> connectors.forEach((name, facts) ->
@@ -108,7 +102,7 @@ public final class Sources implements AutoCloseable {
         return settings;
     }
 
-    /** Lets Kafka be read for the connectors of a former run before Kafka Connect has told of them. */
+    /** Allows Kafka to be read after a restart while Connect is unavailable. */
     void restoreTopics(Map<String, Map<String, String>> settings) {
         for (ConnectTarget target : targets.values()) {
             Map<String, ConnectorFacts> known = new ConcurrentHashMap<>();
@@ -122,14 +116,14 @@ public final class Sources implements AutoCloseable {
         }
     }
 
-    /** Whatever goes wrong is about this cluster, and must not cost the databases their sample. */
+    /** One cluster must not fail the sample of the databases. */
     private ClusterReading readCluster(ConnectTarget target, Map<String, SlotPosition> slots) {
         try {
             return readBoth(target, slots);
         } catch (RuntimeException e) {
             LOG.warn("Failed to read {}.", target, e);
             String why = "unexpected response: " + e;
-            // Watched as before: what is told of it must not end for want of a reading.
+            // Kafka stays monitored, so that its alerts do not resolve.
             return new ClusterReading(
                     target,
                     Reading.unknown(why),
@@ -139,16 +133,18 @@ public final class Sources implements AutoCloseable {
     }
 
     private ClusterReading readBoth(ConnectTarget target, Map<String, SlotPosition> slots) {
+        String failure = knownFailures.remove(target.name());
         GroupReader group = groups.get(target.name());
-        // Beside the others: while Kafka is silent each of them waits for it, and samples must not get rare just then.
+        // Concurrently, because during a Kafka outage each reader waits for its timeout.
         CompletableFuture<List<GroupLag>> lags =
                 CompletableFuture.supplyAsync(() -> group == null ? List.of() : group.read(), threads);
-        Reading<Map<String, ConnectorFacts>> connectors = cluster(target.name()).read(slots);
+        Reading<Map<String, ConnectorFacts>> connectors =
+                failure == null ? cluster(target.name()).read(slots) : Reading.unknown(failure);
         KafkaReader kafka = kafkas.get(target.name());
         if (kafka == null) {
             return new ClusterReading(target, connectors, Optional.empty(), List.of());
         }
-        // While Connect does not answer, or leaves one out, Kafka is read on for the connectors as they were last.
+        // While Connect is unavailable, the last known connectors name the topics.
         Map<String, ConnectorFacts> known =
                 watched.computeIfAbsent(target.name(), unknown -> new ConcurrentHashMap<>());
         connectors.value().ifPresent(known::putAll);
@@ -161,30 +157,13 @@ public final class Sources implements AutoCloseable {
                 target, connectors, Optional.of(kafka.read(List.copyOf(known.values()))), lags.join());
     }
 
-    /** Starts a connector's failed parts again. */
-    public void restartFailed(String cluster, String connector) throws IOException {
-        cluster(cluster).restartFailed(connector);
+    /** Spares the next sample a timeout that the caller has just waited for. */
+    public void reportFailure(String cluster, String reason) {
+        knownFailures.put(cluster, reason);
     }
 
-    /** Starts a connector and all its tasks again. */
-    public void restart(String cluster, String connector) throws IOException {
-        cluster(cluster).restart(connector);
-    }
-
-    /** Stops a connector; its offsets stay. */
-    public void stop(String cluster, String connector) throws IOException {
-        cluster(cluster).stop(connector);
-    }
-
-    /** Writes a heartbeat into a database's WAL. */
-    public void emitHeartbeat(String database) throws SQLException {
-        Objects.requireNonNull(databases.get(database), database).emitHeartbeat();
-    }
-
-    /** Notes in its database that a slot owes events; false when there was nothing to note. */
-    public boolean keepEvents(ExpectedSlot slot, PendingReplay debt) throws SQLException {
-        return Objects.requireNonNull(databases.get(slot.database()), slot.database())
-                .keepEvents(slot, debt);
+    public PostgresReader database(String name) {
+        return Objects.requireNonNull(databases.get(name), name);
     }
 
     @Override
@@ -195,11 +174,11 @@ public final class Sources implements AutoCloseable {
         groups.values().forEach(GroupReader::close);
     }
 
-    private ConnectReader cluster(String name) {
+    public ConnectReader cluster(String name) {
         return Objects.requireNonNull(clusters.get(name), name);
     }
 
-    private <S, R> Map<String, R> sideBySide(Map<String, S> sources, Function<S, R> read) {
+    private <S, R> Map<String, R> concurrently(Map<String, S> sources, Function<S, R> read) {
         Map<String, CompletableFuture<R>> running = new LinkedHashMap<>();
         sources.forEach(
                 (name, source) -> running.put(name, CompletableFuture.supplyAsync(() -> read.apply(source), threads)));

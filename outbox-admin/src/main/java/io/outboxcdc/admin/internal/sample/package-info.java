@@ -1,4 +1,4 @@
-/** Takes samples: reads all sources in the right order, remembers, and says what state everything is in. */
+/** Samples all sources, and keeps their history. */
 @NullMarked
 package io.outboxcdc.admin.internal.sample;
 

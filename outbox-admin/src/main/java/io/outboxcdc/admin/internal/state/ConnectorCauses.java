@@ -5,12 +5,11 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What the connector has to do with it, in words. */
+/** Explains a slot's state by its connector. */
 final class ConnectorCauses {
 
     private ConnectorCauses() {}
 
-    /** Why nobody reads the slot. */
     static String whyInactive(Observation sample) {
         if (sample.connector().isEmpty()) {
             return "the slot is inactive";
@@ -20,7 +19,7 @@ final class ConnectorCauses {
         }
         String name = name(sample);
         Reading<Optional<ConnectorFacts>> reading = sample.connector().get();
-        if (sample.isKafkaSilent() && !isHeldByAPerson(sample)) {
+        if (sample.isKafkaDown() && !isStoppedOrPaused(sample)) {
             return "the slot is inactive, since no connector runs without Kafka: "
                     + sample.kafka().flatMap(Reading::reason).orElse("");
         }
@@ -32,11 +31,14 @@ final class ConnectorCauses {
         if (found.isEmpty()) {
             return "the slot is inactive: there is no connector " + name;
         }
-        return "the slot is inactive: " + why(name, found.get());
+        return "the slot is inactive: "
+                + sample.waitReason()
+                        .filter(reason -> found.get().saysRunning())
+                        .map(reason -> "connector " + name + " is RUNNING, but " + reason)
+                        .orElseGet(() -> why(name, found.get()));
     }
 
-    /** Whether somebody has stopped or paused the connector: it would not run with Kafka either. */
-    static boolean isHeldByAPerson(Observation sample) {
+    static boolean isStoppedOrPaused(Observation sample) {
         return sample.connectorFacts()
                 .map(ConnectorFacts::state)
                 .filter(state -> state.equals("STOPPED") || state.equals("PAUSED"))
@@ -76,13 +78,12 @@ final class ConnectorCauses {
                                 + ")");
     }
 
-    /** Why a reader that answers confirms nothing. */
     static String whyNothingIsConfirmed(Observation sample) {
         Optional<ConnectorFacts> connector = sample.connectorFacts();
         if (sample.otherSlot().isPresent()) {
             return readsAnother(sample) + ", and this slot's client is not monitored";
         }
-        if (sample.isKafkaSilent()) {
+        if (sample.isKafkaDown()) {
             return sample.kafka().flatMap(Reading::reason).orElse("");
         }
         if (sample.beingDecoded()) {
@@ -93,8 +94,8 @@ final class ConnectorCauses {
             return "Kafka Connect does not return the stored offset ("
                     + connector.get().offset().reason().get() + "), so check Kafka first";
         }
-        if (connector.isPresent() && !connector.get().config().containsKey("heartbeat.action.query")) {
-            return "the connector has no heartbeat.action.query, and without one an idle outbox confirms nothing";
+        if (connector.isPresent() && connector.get().lacksHeartbeats()) {
+            return "the connector has no heartbeat.action.query or heartbeat.interval.ms, and without both an idle outbox confirms nothing";
         }
         if (sample.connector().map(reading -> reading.reason().isPresent()).orElse(false)) {
             return "Kafka Connect cannot be queried: "
@@ -106,12 +107,11 @@ final class ConnectorCauses {
                 : "the changes it received have not reached Kafka";
     }
 
-    /** Of a connector whose {@code slot.name} is not the expected slot. */
     static String readsAnother(Observation sample) {
         return "connector " + name(sample) + " reads slot " + sample.otherSlot().orElse("") + ", not this one";
     }
 
-    /** Begins what is said of a publication that is not the expected one. */
+    /** The prefix of a problem with an unexpected publication. */
     static String readsAnother(Observation sample, PublicationFacts publication) {
         String expected = sample.expected().publication();
         return publication.name().equals(expected)
@@ -120,8 +120,7 @@ final class ConnectorCauses {
                 : "connector " + name(sample) + " reads publication " + publication.name() + ", not " + expected + ": ";
     }
 
-    /** What to do about it. */
-    static String nameTheSame(Observation sample) {
+    static String slotNameAdvice(Observation sample) {
         ExpectedSlot expected = sample.expected();
         return "Set slot.name of the connector to " + expected.slot() + ", or configure the slot's connector (database."
                 + expected.database() + ".slot." + expected.slot() + ".connector) or the slot to monitor (database."

@@ -3,18 +3,18 @@ package io.outboxcdc.admin.internal.state;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Shard;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * One connector as its Connect cluster shows it.
+ * A connector as Connect reports it.
  *
- * @param version of its plugin; empty text when the worker does not tell, before Kafka Connect 4.1
- * @param state RUNNING, PAUSED, STOPPED, FAILED, UNASSIGNED or RESTARTING
- * @param config the connector's settings; never shown, since secrets may be in them
- * @param offset the position that Connect has stored; empty when it has none
+ * @param version of its plugin; empty text before Connect 4.1
+ * @param config may contain secrets
  */
 public record ConnectorFacts(
         String name,
@@ -24,28 +24,29 @@ public record ConnectorFacts(
         Map<String, String> config,
         Reading<Optional<StoredOffset>> offset) {
 
-    /**
-     * One of its tasks.
-     *
-     * @param failure why it failed, when it did
-     */
     public record Task(int id, String state, Optional<TaskFailure> failure) {}
 
-    /**
-     * The slot that it reads, when that is not {@code expected}. What a config provider fills in is not known here.
-     */
-    public Optional<String> slotBeside(String expected) {
+    /** The connectors that a name stands for: that connector, then its shards. */
+    public static List<ConnectorFacts> withShards(Map<String, ConnectorFacts> all, String name) {
+        return new TreeMap<>(all)
+                .values().stream()
+                        .filter(found -> found.name.equals(name)
+                                || Shard.of(found.name).base().equals(name))
+                        .toList();
+    }
+
+    /** Its slot, if that is known to differ from {@code expected}. */
+    public Optional<String> slotOtherThan(String expected) {
         return Pipeline.of(config).slot().filter(name -> !name.equals(expected));
     }
 
-    /** The database that it reads, as it calls it. */
     public String database() {
         return Pipeline.of(config).database();
     }
 
     /** The pipeline of a slot: this connector's, unless it reads another slot. */
     public Pipeline pipelineOf(ExpectedSlot slot) {
-        return slotBeside(slot.slot()).isPresent()
+        return slotOtherThan(slot.slot()).isPresent()
                 ? slot.assumedPipeline()
                 : Pipeline.of(config).assuming(slot.slot(), slot.publication());
     }
@@ -59,22 +60,27 @@ public record ConnectorFacts(
                 offset.value().flatMap(stored -> stored).flatMap(StoredOffset::deliveryGuard));
     }
 
-    /** Whether the connector and at least one task say that they run. */
+    /** Whether the connector and at least one task are RUNNING. */
     public boolean saysRunning() {
         return state.equals("RUNNING")
                 && tasks.stream().anyMatch(task -> task.state().equals("RUNNING"));
+    }
+
+    /** Whether it confirms WAL only when an event is written. */
+    public boolean lacksHeartbeats() {
+        Pipeline pipeline = Pipeline.of(config);
+        return !pipeline.sendsHeartbeats()
+                || pipeline.settings().text("heartbeat.action.query").isEmpty();
     }
 
     public Optional<Divergence> divergence() {
         return offset.value().flatMap(stored -> stored).flatMap(StoredOffset::divergence);
     }
 
-    /** The tasks that failed. */
     public List<Task> failedTasks() {
         return tasks.stream().filter(task -> task.state().equals("FAILED")).toList();
     }
 
-    /** Why the first of them failed; empty when none did, or none says why. */
     public Optional<TaskFailure> firstFailure() {
         return failedTasks().stream().flatMap(task -> task.failure().stream()).findFirst();
     }

@@ -3,16 +3,13 @@ package io.outboxcdc.admin.internal.state;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * What is done, and by whom, the nearer a bad end of a forecast comes. A database whose WAL fills the disk stops and does not
- * start again, so everything has to happen before.
- */
+/** Urgency by the time left in a forecast. A server with a full WAL disk cannot restart, so every step comes earlier. */
 public enum EscalationPolicy {
-    /** Somebody should look today. */
-    LOOK(86_400),
-    /** Somebody has to act: mend the reader, or limit what the slot may hold. */
+    /** Investigate today. */
+    INVESTIGATE(86_400),
+    /** Fix the connector, or limit the slot's WAL. */
     ACT(14_400),
-    /** The monitor does all that it may, and somebody has to choose between slot and database. */
+    /** The monitor takes every safe action; the operator must choose between slot and database. */
     EMERGENCY(2_700);
 
     private final double seconds;
@@ -21,17 +18,16 @@ public enum EscalationPolicy {
         this.seconds = seconds;
     }
 
-    /** The rung is reached when less than this is left. */
+    /** The level applies when less time than this is left. */
     public double seconds() {
         return seconds;
     }
 
-    /** Whether the rung is reached. */
     public boolean isReached(Forecast forecast) {
         return forecast.first().map(event -> event.seconds() < seconds).orElse(false);
     }
 
-    /** How a person keeps the database up whatever becomes of the slot; empty while there is time, or a limit that does. */
+    /** The WAL limit that would protect the database; empty unless one is urgently needed. */
     public static Optional<String> limitAdvice(ServerFacts server, double secondsToFullDisk) {
         if (secondsToFullDisk >= ACT.seconds || !server.isHeldBySlots()) {
             return Optional.empty();

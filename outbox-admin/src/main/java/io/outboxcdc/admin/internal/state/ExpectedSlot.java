@@ -7,11 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A slot that has to be there.
+ * A monitored slot.
  *
- * @param database the name that the configuration gives to the database
- * @param connector who reads it; empty when that is not watched
- * @param failoverRequired whether a standby has to keep a copy of it
+ * @param database its label in the configuration
+ * @param connector empty if not monitored
  * @param declared the pipeline of a connector file, used until Connect reports the deployed one
  * @param accepted finding codes that raise no preflight alert
  */
@@ -44,7 +43,7 @@ public record ExpectedSlot(
         }
     }
 
-    /** Names the slot among all that are expected. */
+    /** Unique among the monitored slots. */
     public String key() {
         return database + "/" + slot;
     }

@@ -14,10 +14,7 @@ public final class Failover {
 
     private Failover() {}
 
-    /**
-     * Why it would not; empty when it would, or need not. Without addresses of standbys it is judged by what the primary
-     * can tell: the slot is marked, and a standby reads a physical slot.
-     */
+    /** Empty if the slot would survive, or need not. Without standby addresses, only the primary is checked. */
     public static List<String> problems(ExpectedSlot expected, Optional<SlotFacts> slot, ServerFacts server) {
         if (!expected.failoverRequired() || slot.isEmpty()) {
             return List.of();

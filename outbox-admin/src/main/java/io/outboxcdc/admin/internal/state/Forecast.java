@@ -4,28 +4,16 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/**
- * When it goes wrong if it goes on like this.
- *
- * @param slotLostSeconds until the server drops WAL that the slot needs; empty when that is not foreseeable
- * @param diskFullSeconds until the WAL's volume is full; empty when that is not foreseeable
- */
+/** The time left at the current growth; each is empty if it is beyond the horizon. */
 public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSeconds) {
 
     private static final double HORIZON_SECONDS = 30 * 86_400;
 
-    /** Nothing is foreseeable. */
     public static final Forecast NONE = new Forecast(OptionalDouble.empty(), OptionalDouble.empty());
 
-    /** What comes first. */
     public record Event(String what, double seconds) {}
 
-    /**
-     * From what was read and how it grows.
-     *
-     * @param slotGrowth bytes a second that the slot's held WAL grows
-     * @param serverGrowth bytes a second that the WAL held by anybody grows
-     */
+    /** Growth is in bytes per second: of the WAL that this slot retains, and of all retained WAL. */
     public static Forecast of(
             SlotFacts slot, ServerFacts server, OptionalDouble slotGrowth, OptionalDouble serverGrowth) {
         if (slot.isLost()) {
@@ -34,10 +22,7 @@ public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSe
         return new Forecast(slotLost(slot, slotGrowth), diskFull(server, serverGrowth));
     }
 
-    /**
-     * Until the WAL's volume is full. Segments beyond those that are held are used again before new ones are made, so they
-     * count as room. Where {@code max_slot_wal_keep_size} lets slots go before, the disk does not get full by them.
-     */
+    /** Recyclable segments count as free. Empty if {@code max_slot_wal_keep_size} invalidates the slots first. */
     public static OptionalDouble diskFull(ServerFacts server, OptionalDouble growth) {
         OptionalLong free = server.wal().diskFree();
         if (free.isEmpty()
@@ -68,7 +53,6 @@ public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSe
                 : within(safe.getAsLong() / growth.getAsDouble());
     }
 
-    /** Whichever comes first. */
     public Optional<Event> first() {
         if (slotLostSeconds.isEmpty() && diskFullSeconds.isEmpty()) {
             return Optional.empty();

@@ -3,25 +3,17 @@ package io.outboxcdc.admin.internal.state;
 import java.util.Optional;
 
 /**
- * A slot that stands beyond what its connector has stored. The connector confirms only what it has stored, so somebody
- * else has moved the slot, or made it anew, or the offsets were set back.
+ * A slot that is past its connector's offset: it was advanced or recreated, or the offset was rewound.
  *
- * @param slot what the slot has confirmed
- * @param offset the farthest stored position
- * @param madeAnew whether the slot was gone, and another one was made in its place that is not the one registered for upkeep. The
- *     connector stores new positions then, so that only a registration shows that somebody has sent the events again
+ * @param madeAnew whether the slot was recreated. The connector then stores new offsets, so only a registration closes the gap
  */
 public record Gap(Lsn slot, Lsn offset, boolean madeAnew) {
 
-    /** One that the stored position shows. */
     public Gap(Lsn slot, Lsn offset) {
         this(slot, offset, false);
     }
 
-    /**
-     * The gap between what a slot has confirmed and what its connector has stored, if there is one. With a connector that
-     * runs, the slot has to be read first: it never passes the offset, and both move.
-     */
+    /** Compares the two positions only; {@link OffsetCheck} applies all rules. */
     public static Optional<Gap> between(Optional<Lsn> confirmed, Optional<StoredOffset> stored) {
         Optional<Lsn> offset = stored.flatMap(StoredOffset::farthest);
         return offset.isPresent() && confirmed.isPresent() && confirmed.get().isAfter(offset.get())
@@ -38,7 +30,6 @@ public record Gap(Lsn slot, Lsn offset, boolean madeAnew) {
         return recovering ? Optional.empty() : sample.mismatch().gap();
     }
 
-    /** The WAL between the two. */
     public long bytes() {
         return slot.minus(offset);
     }

@@ -4,33 +4,28 @@ import java.util.OptionalDouble;
 import java.util.stream.LongStream;
 
 /**
- * How fast held WAL grows for good.
- *
- * <p>Held WAL is a saw: it grows until the reader's confirmation frees a piece at once. What counts is the lower edge of
- * the saw. So the lowest point of a window's younger half is compared with that of its older half, in a short, a middle
- * and a long window, and the fastest of the three is taken: the short one sees at once that growth has begun, the long
- * one sees slow growth. A window in whose last quarter hardly anything was added does not count: a bulk load that is over
- * fills no disk.
+ * The sustained growth of retained WAL. Retention is a sawtooth, so the minima of a window's two halves are compared. The
+ * fastest of three windows counts, unless growth has stopped in its last quarter, as after a bulk load.
  */
 public final class Growth {
 
-    /** The samples of the longest window, its first and its last among them. */
-    static final int MOST_SAMPLES = 721;
+    /** The samples in the longest window, including both ends. */
+    static final int MAX_SAMPLES = 721;
 
     /** The windows in samples: a minute, five and an hour at one sample in five seconds. */
-    private static final long[] WINDOWS = {12, 60, MOST_SAMPLES - 1};
+    private static final long[] WINDOWS = {12, 60, MAX_SAMPLES - 1};
 
-    /** A half that is not at least this full is not judged. The shortest has four of its six intervals at any time. */
+    /** The fraction of a half that samples must span. The shortest always has four of its six intervals. */
     private static final double COVERED = 0.6;
 
-    /** The part of a window's growth that must go on in its last quarter. */
-    private static final double GOES_ON = 0.25;
+    /** The fraction of the growth rate that must persist in the last quarter. */
+    private static final double SUSTAINED = 0.25;
 
     private static final double MILLIS = 1000;
 
     private Growth() {}
 
-    /** Bytes a second, 0 or more; empty while there are too few samples. */
+    /** Never negative; empty while there are too few samples. */
     public static OptionalDouble bytesPerSecond(TimeSeries held, long intervalMillis) {
         return LongStream.of(WINDOWS)
                 .mapToObj(samples -> within(held, samples * intervalMillis))
@@ -53,7 +48,7 @@ public final class Growth {
         double growth = Math.max(0, grown * MILLIS / (younger.first - older.first));
         Part last = Part.of(held, now - half / 2, now);
         double lately = (double) (held.latest().get().value() - last.lowest);
-        return OptionalDouble.of(lately * MILLIS < growth * last.span * GOES_ON ? 0 : growth);
+        return OptionalDouble.of(lately * MILLIS < growth * last.span * SUSTAINED ? 0 : growth);
     }
 
     private record Part(long first, long span, long lowest) {

@@ -5,11 +5,7 @@ import org.postgresql.replication.LogSequenceNumber;
 
 import java.util.Optional;
 
-/**
- * A position in the write-ahead log, in bytes since its beginning.
- *
- * @param position never negative: PostgreSQL would need centuries to reach 2^63
- */
+/** A byte position in the write-ahead log. It is never negative in practice. */
 public record Lsn(long position) implements Comparable<Lsn> {
 
     /** Reads PostgreSQL's text form, {@code 16/B374D848}. */
@@ -29,17 +25,15 @@ public record Lsn(long position) implements Comparable<Lsn> {
         return slot.restart().map(position -> new Lsn(position.asLong()));
     }
 
-    /** Bytes from {@code earlier} to here; negative when it is not earlier. */
     public long minus(Lsn earlier) {
         return position - earlier.position;
     }
 
-    /** As {@link #minus}, and 0 when {@code earlier} is not earlier. */
+    /** Like {@link #minus}, but never negative. */
     public long bytesSince(Lsn earlier) {
         return Math.max(0, minus(earlier));
     }
 
-    /** Whether this lies behind {@code other}. */
     public boolean isAfter(Lsn other) {
         return position > other.position;
     }

@@ -1,5 +1,8 @@
 package io.outboxcdc.admin.internal.state;
 
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.check.Checks;
+import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.model.Pipeline;
 
@@ -8,17 +11,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * All that one sample says about one expected slot.
+ * One sample of one slot. The sampler reads the slot, then the offset, then the end of the WAL. None passes the next, so
+ * concurrent progress cannot look like a mismatch.
  *
- * <p>The order of reading matters and is kept by the sampler: first the slot, then Connect's offset, then the head again.
- * A slot never passes the offset, and an offset never the head, so whichever is read first can only be the smaller.
- *
- * @param connector empty when no connector is watched; an inner empty when its cluster knows no such connector
- * @param headAfterOffset the server's head, read after Connect's offset
- * @param kafka empty when Kafka is not watched
- * @param serverChange what says that this is another server than before
- * @param beingDecoded whether the server works for the reader, which has nothing to confirm meanwhile
- * @param memory what was remembered, this sample included; of the connector what was known before
+ * @param connector empty if not monitored; the inner value is empty if Connect has no such connector
+ * @param kafka empty if not monitored
+ * @param serverChange the evidence that this is not the expected server
+ * @param memory includes this sample, except for its mismatches
  */
 public record Observation(
         Instant now,
@@ -32,59 +31,52 @@ public record Observation(
         TimeLag lag,
         SlotMemory memory) {
 
-    /** What was sent before the standstill may arrive in it. */
-    private static final Duration ON_ITS_WAY = Duration.ofSeconds(10);
+    /** Heartbeats sent before a stall can arrive this much later. */
+    private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
 
-    /** The slot, when the database answered and has one. */
     public Optional<SlotFacts> slot() {
         return server.value().map(facts -> facts.slots().get(expected.slot()));
     }
 
-    /** The publication as it was found. */
     public Optional<PublicationFacts> publication() {
         return server.value().map(facts -> facts.publications().get(expected.slot()));
     }
 
-    /** The connector, when its cluster answered and has it. */
     public Optional<ConnectorFacts> connectorFacts() {
         return connector.flatMap(Reading::value).flatMap(found -> found);
     }
 
-    /** What the connector has stored, when that could be read and there is something. */
     public Optional<StoredOffset> storedOffset() {
         return connectorFacts().flatMap(facts -> facts.offset().value()).flatMap(stored -> stored);
     }
 
-    /**
-     * Whether Kafka is what does not answer: neither the monitor hears from it, nor Kafka Connect, which reads the offset from
-     * there. One of them alone can have a login that is refused, or a slow moment.
-     */
-    public boolean isKafkaSilent() {
-        return kafka.map(reading -> reading.reason().isPresent()).orElse(false) && !connectHearsFromKafka();
+    /** Whether neither the monitor nor Connect can read Kafka. One of them alone may have a wrong login or be slow. */
+    public boolean isKafkaDown() {
+        return kafka.map(reading -> reading.reason().isPresent()).orElse(false) && !connectReadsKafka();
     }
 
-    /** Kafka where it is silent, or where it is not watched and Kafka Connect cannot read the offset from it. */
+    /** If Kafka is not monitored, an unreadable offset is the only sign of an outage. */
     boolean pointsToKafka() {
-        return isKafkaSilent() || (kafka.isEmpty() && connectorFacts().isPresent() && !connectHearsFromKafka());
+        return isKafkaDown() || (kafka.isEmpty() && connectorFacts().isPresent() && !connectReadsKafka());
     }
 
-    /** Whether Kafka Connect has told the connector's offset, or that there is none. */
-    public boolean connectHearsFromKafka() {
+    /** Connect reads offsets from Kafka, so any result proves that it can. */
+    public boolean connectReadsKafka() {
         return connectorFacts()
                 .map(facts -> facts.offset().value().isPresent())
                 .orElse(connector.flatMap(Reading::value).isPresent());
     }
 
-    /** Whether heartbeats have got into Kafka since nothing has moved: then brokers and producer are well. */
+    /** Heartbeats during a stall show that the producer and brokers work. */
     boolean heartbeatsArrive() {
         return kafka.flatMap(Reading::value)
                 .flatMap(KafkaFacts::newestHeartbeat)
-                .filter(beat -> beat.isAfter(memory.standsStillSince().plus(ON_ITS_WAY)))
+                .filter(beat -> beat.isAfter(memory.stalledSince().plus(IN_FLIGHT)))
                 .isPresent();
     }
 
-    /** Whether it is known which position Kafka Connect has stored for the slot's connector, or that it has none. */
-    boolean isOffsetTold() {
+    /** Also true if there is known to be no offset. */
+    boolean isOffsetKnown() {
         return connectorFacts()
                 .filter(facts -> facts.offset().value().isPresent())
                 .isPresent();
@@ -97,6 +89,44 @@ public record Observation(
                         .flatMap(facts ->
                                 storedOffset().filter(offset -> offset.isCheckedBy(Pipeline.of(facts.config()))))
                         .isPresent();
+    }
+
+    /**
+     * Whether a lack of heartbeats explains why the slot does not advance: the task runs, Kafka responds, and the server has sent all
+     * WAL. That does not prove delivery.
+     */
+    public boolean isIdleWithoutHeartbeats() {
+        return otherSlot().isEmpty()
+                && !beingDecoded
+                && isOffsetKnown()
+                && kafka.flatMap(Reading::reason).isEmpty()
+                && connectorFacts()
+                        .filter(facts -> facts.saysRunning() && facts.lacksHeartbeats())
+                        .isPresent()
+                && slot().flatMap(SlotFacts::walsender)
+                        .filter(sender -> sender.unsentBytes() < Thresholds.USUAL.unsentBytes())
+                        .isPresent()
+                && memory.writeWaits() == 0;
+    }
+
+    /** Whether the polling relay publishes the outbox, which then needs no slot. */
+    public boolean isRelayed() {
+        return slot().isEmpty()
+                && publication().stream()
+                        .flatMap(facts -> facts.catalog().tables().stream())
+                        .anyMatch(CatalogTable::ofRelay);
+    }
+
+    /** Why a RUNNING task does not read yet, if the database shows it. */
+    public Optional<String> waitReason() {
+        if (server.value().filter(ServerFacts::inRecovery).isPresent()) {
+            return Optional.of("the server is a standby");
+        }
+        return publication().stream()
+                .flatMap(facts -> Checks.run(facts.pipeline(), Facts.none("").with(facts.catalog())).stream())
+                .filter(finding -> finding.code().equals(Checks.CUTOVER_PENDING) && finding.blocksDeployment())
+                .map(Finding::toString)
+                .findFirst();
     }
 
     /** Empty unless both the database and the connector were read. */
@@ -123,16 +153,15 @@ public record Observation(
 
     /** The slot that the connector reads in place of the expected one. */
     public Optional<String> otherSlot() {
-        return connectorFacts().flatMap(facts -> facts.slotBeside(expected.slot()));
+        return connectorFacts().flatMap(facts -> facts.slotOtherThan(expected.slot()));
     }
 
-    /** What is wrong between the slot and its connector, as far as anybody knows. */
     public Mismatch mismatch() {
         return Mismatch.of(this, memory.mismatch().orElse(Mismatch.NONE));
     }
 
-    /** How long nothing has moved although there is something to confirm. */
+    /** The time without progress while WAL awaits confirmation. */
     public Duration standstill() {
-        return Duration.between(memory.standsStillSince(), now);
+        return Duration.between(memory.stalledSince(), now);
     }
 }

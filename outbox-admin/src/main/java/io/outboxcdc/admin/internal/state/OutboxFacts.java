@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * The outbox table's size, by the server's own estimates.
+ * The outbox's estimated size.
  *
- * @param partitions the oldest first; empty when the table is not partitioned
- * @param aheadSeconds how long rows of now and later find a partition; empty when they always do
- * @param makeAheadSeconds how far ahead upkeep has to make partitions
+ * @param partitions oldest first
+ * @param aheadSeconds until inserts find no partition; empty if they always do
+ * @param makeAheadSeconds how far ahead maintenance creates partitions
  */
 public record OutboxFacts(
         long estimatedRows,
@@ -19,17 +19,10 @@ public record OutboxFacts(
         double makeAheadSeconds,
         Optional<InsertCount> inserts) {
 
-    /**
-     * A partition.
-     *
-     * @param bounds as {@code pg_get_expr} writes them
-     */
+    /** {@code bounds} is the output of {@code pg_get_expr}. */
     public record Partition(String name, String bounds) {}
 
-    /**
-     * How much of what has to be made ahead is there: 1 and a little more while upkeep runs, 0 when no row can be written;
-     * empty when rows always find a partition.
-     */
+    /** At least 1 while maintenance runs, and 0 when inserts fail. */
     public OptionalDouble aheadRatio() {
         return aheadSeconds.isEmpty()
                 ? OptionalDouble.empty()

@@ -3,15 +3,15 @@ package io.outboxcdc.admin.internal.state;
 import java.util.Optional;
 
 /**
- * Events that a slot will seem to have confirmed although they were not delivered, while {@code outbox_slot} does not say so. What
- * shows it passes when the connector goes on; upkeep would then remove their last copies. Immutable.
+ * Skipped events that {@code outbox_slot} does not record yet. The evidence disappears when the connector resumes, and
+ * retention would then delete the only copies.
  *
- * @param registered where the slot was registered; whoever has sent the events again registers it at another position
- * @param movedTo where the slot stands, when all that is wrong is that somebody has moved it
+ * @param registered the slot's registration, which a replay replaces
+ * @param movedTo the slot's position, if it was only advanced
  */
 public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
 
-    /** What a sample shows; empty also on a standby, and for a slot that upkeep does not go by. */
+    /** Also empty on a standby and for an unregistered slot. */
     public static Optional<PendingReplay> of(Observation sample) {
         return registration(sample)
                 .filter(registration ->
@@ -20,8 +20,7 @@ public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
                 .flatMap(registered -> since(registered, sample));
     }
 
-    /** Whether {@code outbox_slot} says that the sample's slot owes events, whoever has noted it. */
-    public static boolean isNoted(Observation sample) {
+    public static boolean isRecorded(Observation sample) {
         return registration(sample).filter(SlotRegistration::replayPending).isPresent();
     }
 
@@ -36,11 +35,11 @@ public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
         Mismatch mismatch = sample.mismatch();
         boolean skips = mismatch.skipped().isPresent() && !Mismatch.isStopped(sample);
         boolean gone = sample.slot().map(SlotFacts::isLost).orElse(true);
-        boolean publishedAnew = sample.memory()
+        boolean publicationRecreated = sample.memory()
                 .publicationMadeAnew()
                 .filter(position -> position.isAfter(registered))
                 .isPresent();
-        if (gone || skips || publishedAnew || isUnpublished(sample)) {
+        if (gone || skips || publicationRecreated || isUnpublished(sample)) {
             return Optional.of(new PendingReplay(registered, Optional.empty()));
         }
         // A stale offset still shows a gap after the events were replayed.

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Settings that make a fault worse when it comes. */
+/** Risky settings. */
 public final class Preflight {
 
     /** The slot's state and its alerts cover these. */
@@ -47,7 +47,7 @@ public final class Preflight {
                 .toList();
     }
 
-    /** A slot whose connector goes by another name: what becomes of that one's offset is then not seen. */
+    /** Warns of an active slot whose configured connector does not exist. */
     public static Optional<String> ofWatch(Observation sample) {
         boolean unknown = sample.connector()
                 .flatMap(Reading::value)

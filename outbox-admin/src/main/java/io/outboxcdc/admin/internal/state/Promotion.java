@@ -1,9 +1,4 @@
 package io.outboxcdc.admin.internal.state;
 
-/**
- * How a server that was promoted or restored became what it is.
- *
- * @param position where its WAL leaves that of the former primary, or a little later: what it wrote first is not told apart
- * @param secondsAgo when that was
- */
+/** A promotion or restore. {@code position} is the fork, or slightly after it. */
 public record Promotion(Lsn position, double secondsAgo) {}

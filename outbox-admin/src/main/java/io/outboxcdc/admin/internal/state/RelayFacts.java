@@ -1,16 +1,13 @@
 package io.outboxcdc.admin.internal.state;
 
 /**
- * What an outbox says that the polling relay publishes.
+ * The polling relay's backlog.
  *
- * @param waiting events that are still to be published; where there are many, as the server estimates
- * @param oldestSeconds how old the oldest of them is; 0 when there is none
- * @param attempts how often publishing one of the first of them has failed
- * @param instances relays that run
+ * @param waiting estimated if it is large
+ * @param attempts the most failed attempts among the oldest events
  */
 public record RelayFacts(long waiting, double oldestSeconds, int attempts, int instances) {
 
-    /** In one sentence. */
     public String describe() {
         return (waiting == 0
                         ? "No events are pending"

@@ -10,22 +10,16 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * What one database server said in one sample.
+ * One sample of a server.
  *
- * @param started when the server came up; another time after each restart, and after a failover
- * @param timeline another one after each promotion or restore; as long as it stays, the server's objects keep their numbers
+ * @param timeline OIDs are stable within one
  * @param promotion empty on the first timeline
- * @param head the end of what is written
- * @param flushed the end of what is on disk, which is what a slot can be sent
- * @param checkpoint the last one; a server that has just come up has made it at the end of the WAL that it found
- * @param slots the logical slots, by name
- * @param publications what was found for each expected slot, by the slot's name
- * @param writers open transactions that have written, the oldest first
- * @param standbySlots those of {@code synchronized_standby_slots}
- * @param standbys the standbys that have to keep copies of slots, as the configuration names them
- * @param registered how {@code 50_grants.sql} or {@code outboxctl} registered each slot; without those of which the database does not
- *     tell
- * @param relay what waits for the polling relay; empty where none publishes
+ * @param head the end of the written WAL
+ * @param checkpoint just after a start, the end of the recovered WAL
+ * @param slots this database's logical slots by name, which is also the key of the other maps
+ * @param holders largest first
+ * @param writers oldest first
+ * @param relay empty without a polling relay
  */
 public record ServerFacts(
         int majorVersion,
@@ -49,24 +43,18 @@ public record ServerFacts(
         Map<String, SlotRegistration> registered,
         Optional<Reading<RelayFacts>> relay) {
 
-    /**
-     * The WAL on disk.
-     *
-     * @param diskFree bytes free on its volume; empty when that cannot be known from here
-     * @param diskTotal bytes of its volume; empty when that cannot be known from here
-     */
+    /** The WAL on disk. The sizes of its volume are empty if unknown. */
     public record Wal(
             long bytes, long readyToArchive, boolean archiverFailing, OptionalLong diskFree, OptionalLong diskTotal) {}
 
     /**
-     * Something that holds WAL, the one that holds most first.
+     * A slot or archiver that retains WAL.
      *
-     * @param active whether a slot has a reader, or the archiver's last try went well
-     * @param confirmedBytes what a logical slot holds although its reader has confirmed it: for a transaction that is open
+     * @param active whether the slot has a client, or the last archive attempt succeeded
+     * @param confirmedBytes confirmed, but retained for an open transaction
      */
     public record Holder(String name, Kind kind, boolean active, long retainedBytes, long confirmedBytes) {
 
-        /** What holds it. */
         public enum Kind {
             LOGICAL_SLOT("logical slot"),
             PHYSICAL_SLOT("physical slot"),
@@ -86,14 +74,9 @@ public record ServerFacts(
         }
     }
 
-    /**
-     * A transaction that has written and has not ended.
-     *
-     * @param prepared whether it waits for COMMIT PREPARED; then {@code id} is its name, else a process id
-     */
+    /** An open write transaction. {@code id} is its name if it is prepared, and otherwise its process id. */
     public record OpenWriter(boolean prepared, String id, double seconds, Optional<String> application) {
 
-        /** How a person ends it. */
         String remedy() {
             return prepared
                     ? "End that transaction: COMMIT PREPARED " + literal() + " or ROLLBACK PREPARED " + literal()
@@ -112,27 +95,16 @@ public record ServerFacts(
         }
     }
 
-    /**
-     * A slot named in {@code synchronized_standby_slots}, PostgreSQL 17 and newer.
-     *
-     * @param present whether there is such a slot
-     */
+    /** A slot named in {@code synchronized_standby_slots} (PostgreSQL 17). */
     public record StandbySlot(String name, boolean present, boolean active) {}
 
-    /**
-     * A standby.
-     *
-     * @param address where it is, without user and password
-     * @param ready the slots that it could go on with after a failover
-     */
+    /** A standby's address without credentials, and the slots that would survive its promotion. */
     public record Standby(String address, Reading<Set<String>> ready) {}
 
-    /** The same, with what the standbys say. */
     public ServerFacts with(List<Standby> all) {
         return with(all, publications);
     }
 
-    /** The same, with the publications that the connectors read. */
     public ServerFacts with(Map<String, PublicationFacts> read) {
         return with(standbys, read);
     }
@@ -161,10 +133,7 @@ public record ServerFacts(
                 relay);
     }
 
-    /**
-     * Whether there is room again when {@code max_slot_wal_keep_size} lets slots go. What an archiver that fails has not
-     * archived stays, whatever a slot holds beside it.
-     */
+    /** Whether invalidating slots would free space. A failing archiver retains WAL regardless. */
     boolean isHeldBySlots() {
         boolean slotHoldsMost =
                 holders.stream().findFirst().map(Holder::kind).orElse(Holder.Kind.LOGICAL_SLOT) != Holder.Kind.ARCHIVER;
@@ -174,10 +143,7 @@ public record ServerFacts(
         return slotHoldsMost && !archiverFails;
     }
 
-    /**
-     * The part of the WAL's volume that is free, or holds WAL that nobody needs and that is used again; 1 when the volume is
-     * not known.
-     */
+    /** The fraction of the WAL volume that is free or recyclable; 1 if unknown. */
     public double roomRatio() {
         if (wal.diskFree().isEmpty() || wal.diskTotal().orElse(0) == 0) {
             return 1;
@@ -186,7 +152,6 @@ public record ServerFacts(
         return Math.min(1, room / wal.diskTotal().getAsLong());
     }
 
-    /** The bytes held by whatever holds most. */
     public long heldBytes() {
         return holders.stream().mapToLong(Holder::retainedBytes).max().orElse(0);
     }

@@ -28,16 +28,15 @@ public record SlotFacts(
         Optional<Walsender> walsender,
         Optional<Decoding> decoding) {
 
-    /** A walsender that keeps up is behind by what was written a moment ago. */
+    /** More than a walsender that keeps up has left to send. */
     private static final long FAR_BEHIND_BYTES = 64L * 1024 * 1024;
 
     /**
-     * The process that serves the slot's reader.
+     * The server process that streams the slot.
      *
-     * @param pid of the process; another reader, or the same one after it was away, has another
-     * @param replyAgeSeconds since the reader last said anything; empty when it never has
-     * @param sent how far it has read the WAL for its client
-     * @param unsentBytes flushed and not yet sent
+     * @param pid changes with each connection
+     * @param replyAgeSeconds since the client's last reply; empty before the first
+     * @param unsentBytes flushed but not yet sent
      */
     public record Walsender(
             int pid,
@@ -47,11 +46,7 @@ public record SlotFacts(
             long unsentBytes,
             Optional<String> waitEvent) {}
 
-    /**
-     * What the decoder has done since its counters were last reset, and what it has on disk.
-     *
-     * @param spilledOnDisk bytes; PostgreSQL 15 and newer
-     */
+    /** Decoding statistics. {@code spilledOnDisk} needs PostgreSQL 15. */
     public record Decoding(SlotIdentity identity, long spillBytes, OptionalLong spilledOnDisk) {}
 
     public boolean active() {
@@ -66,22 +61,19 @@ public record SlotFacts(
         return slot.lost();
     }
 
-    /** Bytes of WAL that the slot holds at a position of the server; a lost slot holds none. */
     public long retainedBytes(Lsn head) {
         return isLost() ? 0 : Lsn.restart(slot).map(head::bytesSince).orElse(0L);
     }
 
-    /** Bytes that the reader has not confirmed yet; a lost slot's reader never will. */
     public long unconfirmedBytes(Lsn flushed) {
         return confirmed().map(flushed::bytesSince).orElse(0L);
     }
 
     /**
-     * Whether the server works for a reader that gets nothing to confirm meanwhile: it puts a large transaction on disk
-     * before it sends any of it, or reads WAL that the reader is far behind in. For a new reader it would begin anew.
+     * Whether the server is spilling a large transaction or reading old WAL. A reconnect would restart that work.
      *
-     * @param sentBefore how far the walsender was one sample ago
-     * @param spilledRecently says it where the server does not tell what is on disk
+     * @param sentBefore the walsender's position in the previous sample
+     * @param spilledRecently used if the server does not report spill files
      */
     public boolean isBeingDecoded(Optional<Lsn> sentBefore, long spilledRecently) {
         boolean spilled = decoding.map(work -> work.spilledOnDisk().orElse(spilledRecently) > 0)
@@ -91,11 +83,11 @@ public record SlotFacts(
                 .flatMap(Walsender::sent)
                 .map(sent -> sentBefore.map(sent::isAfter).orElse(false))
                 .orElse(false);
-        // What an ended walsender has left on disk is nobody's work.
+        // A walsender that has exited may leave spill files behind.
         return active() && (spilled || catchesUp);
     }
 
-    /** Bytes that are held although the reader has confirmed them. */
+    /** WAL that is confirmed but still retained. */
     public long heldBeforeConfirmBytes() {
         return confirmed().map(this::retainedBytes).orElse(0L);
     }

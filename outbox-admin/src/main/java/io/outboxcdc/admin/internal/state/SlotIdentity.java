@@ -1,17 +1,13 @@
 package io.outboxcdc.admin.internal.state;
 
 /**
- * What tells a slot from a later one of the same name, since PostgreSQL gives slots no number: its count of decoded transactions,
- * which begins at zero with a new slot.
+ * Slots have no id, so a recreated one is recognized by a drop in {@code pg_stat_replication_slots.total_txns}.
  *
- * @param countedSince when the server began to count, for this slot and for all; it changes when counts are lost in a crash, or reset
- * @param transactions how many were decoded
- * @see <a href="https://www.postgresql.org/docs/current/monitoring-stats.html#MONITORING-PG-STAT-REPLICATION-SLOTS-VIEW">The view
- *     pg_stat_replication_slots</a>
+ * @param countedSince changes when the statistics are reset or lost in a crash
  */
 public record SlotIdentity(String countedSince, long transactions) {
 
-    /** Whether the slot of a later reading is another one. A slot that was replaced before it had decoded anything looks the same. */
+    /** Misses a slot that was replaced before it had decoded anything. */
     boolean isReplacedBy(SlotIdentity later) {
         return countedSince.equals(later.countedSince) && later.transactions < transactions;
     }

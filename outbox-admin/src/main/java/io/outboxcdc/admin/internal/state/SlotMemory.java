@@ -6,25 +6,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What is remembered of a slot from one sample to the next, and over a restart of the monitor. PostgreSQL's own
- * {@code inactive_since} begins anew with each start of the server.
+ * A slot's history. The state file stores these component names.
  *
- * @param seen whether the slot was ever there
- * @param lastActive when it last had a reader
- * @param confirmed the reader's last confirmation
- * @param offset the farthest position that Connect had stored
- * @param progressed when one of the two last moved, or when there was nothing to confirm
- * @param publication the publication that was there last
- * @param publicationMadeAnew the server's position when a publication of the same name was found to be another one; until
- *     the slot is past it, rows written between the two are stuck or skipped
- * @param standbyWaits samples in a row in which the walsender waited for a standby
- * @param writeWaits samples in a row in which the walsender could not write to its client
- * @param unread where the slot stood when it was last seen without a reader; empty while it has one
- * @param written the end of the WAL when the slot was first seen without a reader, who has got nothing beyond; empty while it has one
- * @param mismatch what was wrong between the slot and its connector
- * @param reader who reads the slot; empty while nobody does
- * @param gone whether the slot was there, and was not when the server was last read
- * @param identity of the slot that was there last; empty where the server does not tell, and in files of former versions
+ * @param seen whether the slot ever existed
+ * @param lastActive unlike {@code inactive_since}, survives a server restart
+ * @param progressed when slot or offset last advanced, or there was nothing to confirm
+ * @param publicationMadeAnew the end of the WAL when the publication was found recreated; kept until the slot passes it
+ * @param standbyWaits consecutive samples in which the walsender waited for a standby
+ * @param writeWaits consecutive samples in which it waited for its client
+ * @param unread the position of the inactive slot
+ * @param written the end of the WAL when the slot became inactive
+ * @param gone whether the slot existed, but not in the last sample
  */
 public record SlotMemory(
         boolean seen,
@@ -46,10 +38,7 @@ public record SlotMemory(
     /** The name of the wait event in {@code pg_stat_activity}, PostgreSQL 17 and newer. */
     static final String WAITS_FOR_STANDBY = "WaitForStandbyConfirmation";
 
-    /**
-     * A publication, whatever its name. Another server gives the same one another number, and so may one that was restored to a
-     * time before it was made.
-     */
+    /** An OID identifies a publication only within one system and timeline. */
     public record PublicationId(String systemIdentifier, int timeline, long oid) {
 
         private static PublicationId of(ServerFacts server, long oid) {
@@ -61,10 +50,9 @@ public record SlotMemory(
         }
     }
 
-    /** A reader, by the process that serves it, and when it was first seen. */
+    /** A walsender, and when it was first seen. */
     public record Reader(int pid, Instant since) {}
 
-    /** Nothing is known yet. */
     public static SlotMemory begin(Instant now) {
         return new SlotMemory(
                 false,
@@ -84,7 +72,7 @@ public record SlotMemory(
                 Optional.empty());
     }
 
-    /** What is remembered after a sample; a database that did not answer changes nothing. */
+    /** Adds a sample. */
     public SlotMemory after(
             Instant now,
             ServerFacts server,
@@ -98,7 +86,7 @@ public record SlotMemory(
                 .flatMap(PublicationFacts::oid)
                 .map(oid -> PublicationId.of(server, oid))
                 .or(() -> publication);
-        Optional<Lsn> anew = publicationMadeAnew.filter(position -> isOf(server, position));
+        Optional<Lsn> recreatedAt = publicationMadeAnew.filter(position -> isOf(server, position));
         if (found.isEmpty()) {
             Optional<Lsn> last = unread.or(() -> confirmed);
             return new SlotMemory(
@@ -108,7 +96,7 @@ public record SlotMemory(
                     newOffset,
                     progressed,
                     id,
-                    anew,
+                    recreatedAt,
                     0,
                     0,
                     last,
@@ -128,10 +116,10 @@ public record SlotMemory(
                 slot.active() ? Optional.of(now) : lastActive,
                 slot.confirmed(),
                 newOffset,
-                // One that lies ahead is of a clock that was set back since.
+                // A future time means that the clock was set back.
                 moved || nothingToDo || progressed.isAfter(now) ? now : progressed,
                 id,
-                (madeAnew ? Optional.of(server.head()) : anew)
+                (madeAnew ? Optional.of(server.head()) : recreatedAt)
                         .filter(position -> slot.confirmed()
                                 .map(reached -> position.isAfter(reached))
                                 .orElse(true)),
@@ -144,9 +132,9 @@ public record SlotMemory(
                 slot.active() || server.inRecovery()
                         ? Optional.empty()
                         : written.filter(position -> isOf(server, position)).or(() -> Optional.of(server.flushed())),
-                // First what lasts: a slot that was made by hand looks moved only until a connector reads it.
-                madeInSilence(server, slot)
-                        .or(() -> movedUnread(server, slot, newOffset))
+                // Recreation takes precedence, because it still shows after a connector has read the slot.
+                recreatedUnregistered(server, slot)
+                        .or(() -> advancedWhileInactive(server, slot, newOffset))
                         .map(gap -> mismatch.orElse(Mismatch.NONE).with(gap))
                         .or(() -> mismatch),
                 slot.walsender()
@@ -157,14 +145,13 @@ public record SlotMemory(
                 slot.decoding().map(SlotFacts.Decoding::identity).or(() -> identity));
     }
 
-    /** Since when the reader could have moved something; one that has just come back is not to blame for the time without it. */
-    Instant standsStillSince() {
+    /** A stall counts from the client's connection at the earliest. */
+    Instant stalledSince() {
         return reader.map(Reader::since)
                 .filter(since -> since.isAfter(progressed))
                 .orElse(progressed);
     }
 
-    /** The same, with what is wrong between the slot and its connector now. */
     public SlotMemory with(Mismatch now) {
         return new SlotMemory(
                 seen,
@@ -184,11 +171,7 @@ public record SlotMemory(
                 identity);
     }
 
-    /**
-     * The same after the server was promoted or restored, before a sample of it is added.
-     *
-     * @param stored the farthest position that Connect had stored by then; empty when that is not known
-     */
+    /** Applies a promotion or restore, before its first sample. {@code stored} is the offset at that time. */
     public SlotMemory promoted(Instant now, Promotion promotion, Optional<Lsn> stored) {
         return Stream.of(confirmed, stored)
                 .flatMap(Optional::stream)
@@ -199,7 +182,7 @@ public record SlotMemory(
                 .orElse(this);
     }
 
-    /** The same after a time in which nobody looked: a connector can have come, moved the slot and gone. */
+    /** Applies a pause in sampling, during which a connector may have advanced the slot. */
     public SlotMemory unseen() {
         return new SlotMemory(
                 seen,
@@ -219,7 +202,7 @@ public record SlotMemory(
                 identity);
     }
 
-    /** Whether a position is one of this server: not of another one, nor of WAL that a restore has left out. */
+    /** Whether the position is in this server's history. */
     private boolean isOf(ServerFacts server, Lsn position) {
         return publication
                 .map(known -> known.systemIdentifier().equals(server.systemIdentifier())
@@ -227,8 +210,8 @@ public record SlotMemory(
                 .orElse(true);
     }
 
-    /** Without a reader only a person moves a slot. It may be that Kafka Connect can tell of it only later. */
-    private Optional<Gap> movedUnread(ServerFacts server, SlotFacts slot, Optional<Lsn> stored) {
+    /** Only an operator advances an inactive slot. This shows even while Connect is unavailable. */
+    private Optional<Gap> advancedWhileInactive(ServerFacts server, SlotFacts slot, Optional<Lsn> stored) {
         if (slot.active() || server.inRecovery() || unread.isEmpty()) {
             return Optional.empty();
         }
@@ -239,11 +222,8 @@ public record SlotMemory(
                 .map(position -> new Gap(position, delivered));
     }
 
-    /**
-     * A connector without a stored position makes the slot that is missing, and begins with what comes next. One that was made by the
-     * documented way is registered anew.
-     */
-    private Optional<Gap> madeInSilence(ServerFacts server, SlotFacts slot) {
+    /** Debezium recreates a missing slot if it has no offset. The documented procedure also registers the new slot. */
+    private Optional<Gap> recreatedUnregistered(ServerFacts server, SlotFacts slot) {
         Optional<Lsn> delivered = Stream.of(unread, confirmed, offset)
                 .flatMap(Optional::stream)
                 .max(Lsn::compareTo)
@@ -258,7 +238,7 @@ public record SlotMemory(
                         .map(made -> new Gap(made, position, true)));
     }
 
-    /** Dropped and made between two samples. */
+    /** Recreated between two samples. */
     private boolean isReplacedBy(SlotFacts slot) {
         return identity.flatMap(before ->
                         slot.decoding().map(SlotFacts.Decoding::identity).filter(before::isReplacedBy))

@@ -1,6 +1,6 @@
 package io.outboxcdc.admin.internal.state;
 
-/** The state of a slot that is expected. In the order in which they are decided: the first that holds is the one. */
+/** The state of a monitored slot: the first that applies. */
 public enum SlotState {
     /** The database could not be read. */
     UNKNOWN,
@@ -8,28 +8,26 @@ public enum SlotState {
     MISSING,
     /** The server has dropped WAL that the slot needs. */
     LOST,
-    /** Connect's stored position lies beyond the server's WAL: everything new would be skipped. */
+    /** The stored offset is past the end of the WAL, so new events would be skipped. */
     OFFSET_AHEAD,
-    /** The slot has been moved past the position that Connect has stored: what lies between is never delivered. */
+    /** The slot is past the stored offset, and the events between them are not delivered. */
     OFFSET_GAP,
-    /** What is written to the outbox does not reach the slot's reader. */
+    /** Outbox rows do not reach the connector. */
     PUBLICATION_BROKEN,
     /** The slot needs WAL that the next checkpoint may drop. */
     UNRESERVED,
-    /** The walsender waits for a standby before it sends on. */
+    /** The walsender is waiting for a standby. */
     BLOCKED_BY_STANDBY,
-    /** Nobody reads. */
+    /** No client is connected. */
     INACTIVE,
-    /** Somebody is connected and does not answer. */
+    /** The client is connected but unresponsive. */
     HUNG_CLIENT,
-    /** The reader answers, and confirms nothing. */
+    /** The client responds, but confirms nothing. */
     STALLED_DOWNSTREAM,
-    /** The reader confirms, and does not take what the server has for it. */
+    /** The client reads more slowly than the server sends. */
     BACKPRESSURE,
-    /** The reader is up to date; a transaction that is open holds the WAL. */
+    /** An open transaction retains confirmed WAL. */
     HELD_BY_TRANSACTION,
-    /** The reader is behind and catching up. */
     CATCHING_UP,
-    /** All is well. */
     OK
 }

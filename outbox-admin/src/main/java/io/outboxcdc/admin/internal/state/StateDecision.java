@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/**
- * Which state a slot is in. One question after the other, in the order of {@link SlotState}; the first that is answered
- * with yes decides, since it makes the later ones meaningless.
- */
+/** Determines a slot's state, by checks in the order of {@link SlotState}. */
 public final class StateDecision {
 
     /** PostgreSQL's default, for servers that have the timeout switched off. */
@@ -23,29 +20,26 @@ public final class StateDecision {
     private static final String RAISE_THE_LIMIT = "Raise max_slot_wal_keep_size now if the disk has space";
 
     private final Thresholds thresholds;
-    private final List<BiFunction<Observation, Found, Optional<StateFinding>>> questions = new ArrayList<>();
+    private final List<BiFunction<Observation, Found, Optional<StateFinding>>> checks = new ArrayList<>();
 
-    /** A slot that is there, and the server that has it. */
     private record Found(ServerFacts server, SlotFacts slot) {}
 
-    /** Decides with these thresholds. */
     public StateDecision(Thresholds thresholds) {
         this.thresholds = thresholds;
-        questions.add(StateDecision::isLost);
-        questions.add((sample, found) -> isOffsetAhead(sample));
-        questions.add((sample, found) -> hasOffsetGap(sample));
-        questions.add(StateDecision::isPublicationBroken);
-        questions.add(StateDecision::isUnreserved);
-        questions.add(this::isBlockedByStandby);
-        questions.add((sample, found) -> isInactive(sample, found));
-        questions.add((sample, found) -> isHung(found));
-        questions.add(this::isStalled);
-        questions.add(this::isUnderBackpressure);
-        questions.add(this::isHeldByTransaction);
-        questions.add((sample, found) -> isCatchingUp(sample));
+        checks.add(StateDecision::isLost);
+        checks.add((sample, found) -> isOffsetAhead(sample));
+        checks.add((sample, found) -> hasOffsetGap(sample));
+        checks.add(StateDecision::isPublicationBroken);
+        checks.add(StateDecision::isUnreserved);
+        checks.add(this::isBlockedByStandby);
+        checks.add((sample, found) -> isInactive(sample, found));
+        checks.add((sample, found) -> isHung(found));
+        checks.add(this::isStalled);
+        checks.add(this::isUnderBackpressure);
+        checks.add(this::isHeldByTransaction);
+        checks.add((sample, found) -> isCatchingUp(sample));
     }
 
-    /** The state of one sample. */
     public StateFinding of(Observation sample) {
         if (sample.server() instanceof Reading.Unknown<ServerFacts> unknown) {
             return new StateFinding(
@@ -60,7 +54,7 @@ public final class StateDecision {
                     SlotState.MISSING,
                     "there is no logical slot " + sample.expected().slot() + " in this database, and "
                             + ConnectorCauses.readsAnother(sample),
-                    ConnectorCauses.nameTheSame(sample));
+                    ConnectorCauses.slotNameAdvice(sample));
         }
         if (slot.isEmpty() && sample.serverChange().isPresent()) {
             return new StateFinding(
@@ -75,10 +69,10 @@ public final class StateDecision {
                     "there is no logical slot " + sample.expected().slot() + " in this database"
                             + (server.inRecovery() ? ", which is a standby" : ""),
                     "Stop the connector and delete its offsets; it must not start before the slot exists. Recreate the"
-                            + " slot and replay the events: " + sendAgain(sample));
+                            + " slot and replay the events: " + replayAdvice(sample));
         }
         Found found = new Found(server, slot.get());
-        return questions.stream()
+        return checks.stream()
                 .map(question -> question.apply(sample, found))
                 .flatMap(Optional::stream)
                 .findFirst()
@@ -100,7 +94,7 @@ public final class StateDecision {
         return finding(
                 SlotState.LOST,
                 "the slot can never be read again: " + why,
-                "Stop the connector, delete its offsets, and replay the events: " + sendAgain(sample));
+                "Stop the connector, delete its offsets, and replay the events: " + replayAdvice(sample));
     }
 
     private static Optional<StateFinding> isOffsetAhead(Observation sample) {
@@ -124,7 +118,7 @@ public final class StateDecision {
                 .or(() -> willSkip(sample));
     }
 
-    /** A start would look like the remedy of a slot that nobody reads. */
+    /** Reported before INACTIVE, whose advice to start the connector would lose events. */
     private static Optional<StateFinding> willSkip(Observation sample) {
         return sample.mismatch()
                 .skipped()
@@ -137,7 +131,7 @@ public final class StateDecision {
     }
 
     private static Optional<StateFinding> hasOffsetGap(Observation sample) {
-        boolean deleted = sample.isOffsetTold() && sample.storedOffset().isEmpty();
+        boolean deleted = sample.isOffsetKnown() && sample.storedOffset().isEmpty();
         return Gap.unattended(sample)
                 .map(gap -> gap.madeAnew()
                         ? madeAnew(sample, gap)
@@ -152,7 +146,7 @@ public final class StateDecision {
                         + Words.bytes(gap.bytes())
                         + " of WAL are not delivered, unless they were replayed",
                 "If outboxctl slot recreate is replaying them, or just did, this resolves by itself. Otherwise stop"
-                        + " the connector, delete its offsets, and replay the events: " + sendAgain(sample)
+                        + " the connector, delete its offsets, and replay the events: " + replayAdvice(sample)
                         + " After a manual replay, register the slot: DELETE FROM outbox_slot WHERE slot_name = '"
                         + sample.expected().slot() + "', then apply 50_grants.sql.");
     }
@@ -163,7 +157,8 @@ public final class StateDecision {
                 "the slot was moved to " + gap.slot() + ", the connector had only reached " + gap.offset()
                         + ", and its stored offset was deleted: unless they were replayed, events in "
                         + Words.bytes(gap.bytes()) + " of WAL are lost",
-                "If the events were replayed, start the connector. Otherwise replay them first: " + sendAgain(sample));
+                "If the events were replayed, start the connector. Otherwise replay them first: "
+                        + replayAdvice(sample));
     }
 
     private static StateFinding gap(Observation sample, Gap gap) {
@@ -174,11 +169,11 @@ public final class StateDecision {
                         + ConnectorCauses.name(sample) + " has stored: " + Words.bytes(gap.bytes())
                         + " of WAL will never be delivered" + asLastSeen(sample),
                 "Do not restart the connector: it would skip these events. Stop it, delete its offsets, and replay"
-                        + " the events: " + sendAgain(sample));
+                        + " the events: " + replayAdvice(sample));
     }
 
-    /** A slot that was moved or dropped says nothing of what was delivered before. */
-    private static String sendAgain(Observation sample) {
+    /** The position of an advanced or recreated slot does not show what was delivered. */
+    private static String replayAdvice(Observation sample) {
         return "outboxctl slot recover does all of that in one step."
                 + " Without Connect's REST API, use outboxctl slot recreate --replay-since TIME, where TIME is that of the last event known to be in"
                 + " Kafka minus your longest transaction"
@@ -192,10 +187,10 @@ public final class StateDecision {
     }
 
     private static String asLastSeen(Observation sample) {
-        return sample.isOffsetTold() ? "" : " (as last seen: the connector's current offset is unavailable)";
+        return sample.isOffsetKnown() ? "" : " (as last seen: the connector's current offset is unavailable)";
     }
 
-    /** Says also what it would hide: that the slot is about to be lost, and who does not read it. */
+    /** Includes the states that this one would hide: UNRESERVED and INACTIVE. */
     private static Optional<StateFinding> isPublicationBroken(Observation sample, Found found) {
         Optional<StateFinding> broken = whyNothingIsPublished(sample);
         if (broken.isEmpty()) {
@@ -274,12 +269,12 @@ public final class StateDecision {
         }
         String why = ConnectorCauses.whyInactive(sample);
         if (sample.otherSlot().isPresent()) {
-            return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorCauses.nameTheSame(sample), why));
+            return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorCauses.slotNameAdvice(sample), why));
         }
         return Optional.of(new StateFinding(
                 SlotState.INACTIVE,
                 why,
-                (sample.pointsToKafka() && !ConnectorCauses.isHeldByAPerson(sample)
+                (sample.pointsToKafka() && !ConnectorCauses.isStoppedOrPaused(sample)
                                 ? "Check the Kafka brokers first, then get the connector running"
                                 : "Get the connector running")
                         + "; until then the server keeps all WAL for it.",
@@ -317,12 +312,19 @@ public final class StateDecision {
             return Optional.empty();
         }
         String why = ConnectorCauses.whyNothingIsConfirmed(sample);
+        if (sample.isIdleWithoutHeartbeats()) {
+            return Optional.of(new StateFinding(
+                    SlotState.STALLED_DOWNSTREAM,
+                    "the slot retains " + Words.bytes(unconfirmed) + " of unconfirmed WAL: " + why,
+                    "Enable heartbeats to release it. outboxctl verify shows whether all events are delivered.",
+                    why));
+        }
         return Optional.of(new StateFinding(
                 SlotState.STALLED_DOWNSTREAM,
                 "the connector is connected but has confirmed nothing for "
                         + Words.duration(sample.standstill()) + ", with " + Words.bytes(unconfirmed) + " to confirm: "
                         + why,
-                sample.beingDecoded() && !sample.isKafkaSilent()
+                sample.beingDecoded() && !sample.isKafkaDown()
                         ? "Wait, and do not restart the connector: decoding would start over."
                         : sample.heartbeatsArrive()
                                 ? "Check the connector's log for the cause."

@@ -41,12 +41,10 @@ public record StoredOffset(
                 Optional.empty());
     }
 
-    /** One that does not tell its time. */
     public StoredOffset(Optional<Lsn> committed, Optional<Lsn> processed, Optional<Lsn> latest) {
         this(committed, processed, latest, Optional.empty());
     }
 
-    /** The farthest position in it. */
     public Optional<Lsn> farthest() {
         return Stream.of(committed, processed, latest).flatMap(Optional::stream).max(Lsn::compareTo);
     }

@@ -5,22 +5,15 @@ import io.outboxcdc.admin.internal.state.TimeSeries.Point;
 import java.util.Iterator;
 
 /**
- * How long ago the server wrote what the reader has confirmed last: right also for a slot that nobody reads, for which
- * the server's own lag columns say nothing or stand still.
+ * The age of the confirmed position. Unlike the server's lag columns, it also covers an inactive slot.
  *
- * @param seconds 0 when all is confirmed
- * @param atLeast whether it may be more, since the line of positions does not reach back that far
+ * @param atLeast whether the position is older than all samples
  */
 public record TimeLag(double seconds, boolean atLeast) {
 
     private static final double MILLIS = 1000;
 
-    /**
-     * The lag at a moment.
-     *
-     * @param heads positions of the server over time
-     * @param confirmed what the reader has confirmed
-     */
+    /** Interpolates in {@code heads}, the end of the WAL over time. */
     public static TimeLag of(TimeSeries heads, Lsn confirmed, long nowMillis) {
         long target = confirmed.position();
         Iterator<Point> points = heads.newestFirst();

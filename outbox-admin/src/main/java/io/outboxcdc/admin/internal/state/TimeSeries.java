@@ -8,20 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A kept line of (time, value): every sample for an hour, and as many as {@link Growth} looks at, then one point for five
- * minutes. That is the highest value at the time of the last, so that no peak is lost, and positions, which only grow, stay true.
+ * Keeps every sample for an hour, or as long as {@link Growth} needs, and then one point per five minutes. That point is the
+ * maximum at the last time, which preserves peaks and rising positions. If the clock is set back, future points are dropped.
  * Not thread-safe.
- *
- * <p>Clocks are set back now and then. Points that lie ahead then are forgotten: a line that goes back in time answers nothing,
- * and one that waits for the clock to come up again says nothing meanwhile.
  */
 public final class TimeSeries {
 
-    /**
-     * A value at a time.
-     *
-     * @param millis since 1970
-     */
+    /** A value at a time in epoch milliseconds. */
     public record Point(long millis, long value) {}
 
     private static final long FINE_MILLIS = 3_600_000;
@@ -31,12 +24,10 @@ public final class TimeSeries {
     private final Deque<Point> coarse = new ArrayDeque<>();
     private final Deque<Point> fine = new ArrayDeque<>();
 
-    /** An empty line that forgets what is older than {@code keptMillis}. */
     public TimeSeries(long keptMillis) {
         this.keptMillis = keptMillis;
     }
 
-    /** Adds the newest point. */
     public void add(long millis, long value) {
         while (!fine.isEmpty() && fine.getLast().millis >= millis) {
             fine.removeLast();
@@ -45,7 +36,7 @@ public final class TimeSeries {
             coarse.removeLast();
         }
         fine.addLast(new Point(millis, value));
-        while (fine.size() > Growth.MOST_SAMPLES && fine.getFirst().millis < millis - FINE_MILLIS) {
+        while (fine.size() > Growth.MAX_SAMPLES && fine.getFirst().millis < millis - FINE_MILLIS) {
             addCoarse(fine.removeFirst());
         }
         while (!coarse.isEmpty() && coarse.getFirst().millis < millis - keptMillis) {
@@ -63,7 +54,6 @@ public final class TimeSeries {
         }
     }
 
-    /** Forgets all. */
     public void clear() {
         coarse.clear();
         fine.clear();
@@ -76,12 +66,10 @@ public final class TimeSeries {
         return all;
     }
 
-    /** The newest point. */
     public Optional<Point> latest() {
         return Optional.ofNullable(fine.peekLast());
     }
 
-    /** Points from the newest back. */
     Iterator<Point> newestFirst() {
         Iterator<Point> first = fine.descendingIterator();
         Iterator<Point> then = coarse.descendingIterator();

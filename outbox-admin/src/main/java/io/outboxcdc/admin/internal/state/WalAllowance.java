@@ -2,10 +2,7 @@ package io.outboxcdc.admin.internal.state;
 
 import java.util.OptionalLong;
 
-/**
- * How much WAL slots may hold so that the database stays up, whatever becomes of their readers: the server's own valve,
- * {@code max_slot_wal_keep_size}, and the room that the disk has.
- */
+/** Safe values of {@code max_slot_wal_keep_size} for the WAL volume. */
 final class WalAllowance {
 
     private static final double PART_OF_ROOM = 0.6;
@@ -13,7 +10,7 @@ final class WalAllowance {
 
     private WalAllowance() {}
 
-    /** What the disk has for WAL: what is there, and what is free. Empty when the disk is not known. */
+    /** The current WAL plus the free space, if known. */
     static OptionalLong room(ServerFacts server) {
         OptionalLong free = server.wal().diskFree();
         return free.isEmpty()
@@ -21,10 +18,7 @@ final class WalAllowance {
                 : OptionalLong.of(free.getAsLong() + server.wal().bytes());
     }
 
-    /**
-     * A limit that is safe now, in whole megabytes: a slot is let go at a checkpoint only, so what may be written until the
-     * next one is left free too. Empty when the disk is not known or too small for any.
-     */
+    /** Leaves room for {@code max_wal_size}, because slots are invalidated only at checkpoints. Empty if no limit is safe. */
     static OptionalLong advised(ServerFacts server) {
         OptionalLong room = room(server);
         if (room.isEmpty()) {
@@ -34,12 +28,10 @@ final class WalAllowance {
         return safe < MB ? OptionalLong.empty() : OptionalLong.of(safe / MB * MB);
     }
 
-    /** The most that a limit may be, by the room for WAL. */
     static long largest(long room) {
         return (long) (PART_OF_ROOM * room);
     }
 
-    /** Whether the server lets slots go before they fill the disk. */
     static boolean keepsDiskFromFilling(ServerFacts server) {
         OptionalLong limit = server.settings().maxSlotWalKeepBytes();
         OptionalLong room = room(server);
@@ -49,7 +41,7 @@ final class WalAllowance {
                 && limit.getAsLong() + server.settings().maxWalBytes() <= room.getAsLong();
     }
 
-    /** The statements that set a limit. They are two commands: the first one refuses to be in a transaction with others. */
+    /** Two statements, because ALTER SYSTEM cannot run in a transaction. */
     static String statement(long bytes) {
         return "ALTER SYSTEM SET max_slot_wal_keep_size = '" + bytes / MB + "MB', and then SELECT pg_reload_conf()";
     }

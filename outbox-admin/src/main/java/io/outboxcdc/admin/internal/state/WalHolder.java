@@ -7,21 +7,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Who holds WAL, and what to do about it. A slot holds what its reader has confirmed only for a transaction that is open, so
- * then that transaction is the one.
- *
- * @param slot the logical slot whose reader is the one; empty when somebody else is
- * @param who with how much, in words
- */
+/** What retains WAL, and the fix. {@code slot} is empty unless the client of a logical slot is the cause. */
 public record WalHolder(Optional<String> slot, String who, String next) {
 
-    /** All of them, the one that holds most first. */
+    /** Largest first. */
     public static List<WalHolder> of(ServerFacts server, Duration writerAge) {
         return of(server.holders(), server.writers(), writerAge);
     }
 
-    /** Those of some of a server's holders, in their order; {@code writers} are its open transactions, the oldest first. */
+    /** WAL that is confirmed but retained is attributed to the oldest open transaction. */
     public static List<WalHolder> of(List<Holder> holders, List<OpenWriter> writers, Duration writerAge) {
         Optional<OpenWriter> writer =
                 writers.stream().findFirst().filter(oldest -> oldest.seconds() >= writerAge.toSeconds());

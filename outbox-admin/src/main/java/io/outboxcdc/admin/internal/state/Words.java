@@ -3,7 +3,7 @@ package io.outboxcdc.admin.internal.state;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Numbers as a person reads them. */
+/** Formats numbers for messages. */
 public final class Words {
 
     private static final String[] UNITS = {"bytes", "kB", "MB", "GB", "TB", "PB"};
@@ -26,12 +26,11 @@ public final class Words {
         return String.format(Locale.ROOT, number + " %s", value, UNITS[unit]);
     }
 
-    /** With one full stop at its end; what others say may have it already. */
     public static String sentence(String text) {
         return text.endsWith(".") ? text : text + ".";
     }
 
-    /** So many of something, whose plural has an s. */
+    /** For nouns with a regular plural. */
     public static String count(long number, String one) {
         return number + " " + one + (number == 1 ? "" : "s");
     }
@@ -48,7 +47,6 @@ public final class Words {
         return whole < 2 * DAY ? two(whole, HOUR, "h", MINUTE, "min") : two(whole, DAY, "days", HOUR, "h");
     }
 
-    /** As {@link #duration(double)}. */
     public static String duration(Duration duration) {
         return duration((double) duration.toSeconds());
     }

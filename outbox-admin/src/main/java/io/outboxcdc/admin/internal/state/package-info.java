@@ -1,7 +1,4 @@
-/**
- * What follows from what was read: states, lags, growth, forecasts. Values in, values out; no clock, no network, no file.
- * Depends on the JDK alone.
- */
+/** Facts, and pure functions of them: states, lag, growth and forecasts. */
 @NullMarked
 package io.outboxcdc.admin.internal.state;
 

@@ -31,8 +31,7 @@ class StageTest {
         assertThat(Stage.topics(healthy().build(), Optional.of(Reading.known(51L)))
                         .health())
                 .isEqualTo(Health.DEGRADED);
-        assertThat(Stage.consumers(Optional.of(Reading.unknown("denied")), List.of())
-                        .health())
+        assertThat(Stage.consumers(Reading.unknown("denied"), List.of()).health())
                 .isEqualTo(Health.UNKNOWN);
         assertThat(Stage.relay(Reading.known(new RelayFacts(0, 0, 0, 0))).health())
                 .isEqualTo(Health.FAILING);

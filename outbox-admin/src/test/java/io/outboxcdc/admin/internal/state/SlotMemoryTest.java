@@ -55,9 +55,9 @@ class SlotMemoryTest {
         SlotMemory returned = remember(away, back, healthy().unconfirmed(MB), Optional.empty());
         SlotMemory unseen = remember(first, back, healthy().unconfirmed(MB).walsenderPid(101), Optional.empty());
 
-        assertThat(same.standsStillSince()).isEqualTo(NOW);
-        assertThat(returned.standsStillSince()).isEqualTo(back);
-        assertThat(unseen.standsStillSince()).isEqualTo(back);
+        assertThat(same.stalledSince()).isEqualTo(NOW);
+        assertThat(returned.stalledSince()).isEqualTo(back);
+        assertThat(unseen.stalledSince()).isEqualTo(back);
         assertThat(returned.progressed()).as("that a restart did not end").isEqualTo(NOW);
     }
 
@@ -90,12 +90,12 @@ class SlotMemoryTest {
         PublicationFacts other = healthy().publicationOid(8).publicationFacts();
         ServerFacts server = healthy().unconfirmed(MB).server();
 
-        SlotMemory anew = first.after(
+        SlotMemory recreatedAt = first.after(
                 LATER, server, Optional.of(healthy().unconfirmed(MB).slot()), Optional.empty(), Optional.of(other));
         SlotMemory past =
-                anew.after(LATER, server, Optional.of(healthy().slot()), Optional.empty(), Optional.of(other));
+                recreatedAt.after(LATER, server, Optional.of(healthy().slot()), Optional.empty(), Optional.of(other));
 
-        assertThat(anew.publicationMadeAnew()).contains(server.head());
+        assertThat(recreatedAt.publicationMadeAnew()).contains(server.head());
         assertThat(past.publicationMadeAnew()).isEmpty();
     }
 
@@ -126,12 +126,13 @@ class SlotMemoryTest {
     @Test
     void aPublicationThatWasMadeAnewStaysSoAfterAPromotionAndNotOnAnotherServer() {
         SlotMemory before = remember(SlotMemory.begin(NOW), NOW, healthy().unconfirmed(MB), Optional.empty());
-        SlotMemory anew = remember(before, LATER, healthy().unconfirmed(MB).publicationOid(8), Optional.empty());
+        SlotMemory recreatedAt =
+                remember(before, LATER, healthy().unconfirmed(MB).publicationOid(8), Optional.empty());
 
         SlotMemory promoted = remember(
-                anew, LATER, healthy().unconfirmed(MB).publicationOid(8).server("7000", 2), Optional.empty());
+                recreatedAt, LATER, healthy().unconfirmed(MB).publicationOid(8).server("7000", 2), Optional.empty());
         SlotMemory other = remember(
-                anew, LATER, healthy().unconfirmed(MB).publicationOid(8).server("7001", 1), Optional.empty());
+                recreatedAt, LATER, healthy().unconfirmed(MB).publicationOid(8).server("7001", 1), Optional.empty());
 
         assertThat(promoted.publicationMadeAnew()).isPresent();
         assertThat(other.publicationMadeAnew()).isEmpty();

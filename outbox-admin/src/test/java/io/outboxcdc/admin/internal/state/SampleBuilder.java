@@ -68,7 +68,7 @@ public final class SampleBuilder {
     private Optional<TaskFailure> failure = Optional.empty();
     private boolean connectorThere = true;
     private Optional<String> connectDown = Optional.empty();
-    private Map<String, String> config = Map.of("heartbeat.action.query", "SELECT 1");
+    private Map<String, String> config = Map.of("heartbeat.action.query", "SELECT 1", "heartbeat.interval.ms", "1000");
     private OptionalLong offsetAgainstHead = OptionalLong.of(0);
     private Optional<SlotRegistration> registered = Optional.empty();
     private Optional<Reading<KafkaFacts>> kafka = Optional.empty();
@@ -260,6 +260,11 @@ public final class SampleBuilder {
     public SampleBuilder partitions(OutboxFacts.Partition... partitions) {
         outboxes = Map.of(
                 "outbox", new OutboxFacts(0, 0, List.of(partitions), OptionalDouble.empty(), 1, Optional.empty()));
+        return this;
+    }
+
+    public SampleBuilder partitionsAhead(double ratio) {
+        outboxes = Map.of("outbox", new OutboxFacts(0, 0, List.of(), OptionalDouble.of(ratio), 1, Optional.empty()));
         return this;
     }
 

@@ -1,4 +1,4 @@
-package io.outboxcdc.cli.doctor;
+package io.outboxcdc.operations.doctor;
 
 import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.check.Checks;
@@ -7,28 +7,42 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.health.StatusObserver;
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
+import io.outboxcdc.admin.internal.read.ConnectReader;
+import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.read.KafkaReader;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Shard;
-import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.deploy.Deployment;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
+import org.apache.kafka.common.KafkaException;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The findings of {@code deploy} for an unchanged configuration, plus the connector's state. */
-record Diagnosis(Pipeline pipeline, List<Finding> findings) {
+public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
 
-    /** Takes the file for what is deployed, so an active slot is expected. */
-    static Diagnosis ofFile(DeploymentRequest target) throws InterruptedException {
+    /** A cluster that rebalances responds late. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Takes the request's settings for what is deployed, so an active slot is expected. */
+    public static Diagnosis ofFile(DeploymentRequest target) throws InterruptedException {
+        Optional<Finding> outage = kafkaOutage(target);
+        return ofSettings(available(target, outage)).with(outage);
+    }
+
+    private static Diagnosis ofSettings(DeploymentRequest target) throws InterruptedException {
         Pipeline pipeline = Pipeline.of(target.settings());
         List<Finding> findings = new ArrayList<>();
         Facts facts = target.facts(
@@ -45,43 +59,97 @@ record Diagnosis(Pipeline pipeline, List<Finding> findings) {
     }
 
     /** One for each deployed connector that the target's name stands for. */
-    static List<Diagnosis> ofShards(
-            ConnectArgument connect, DeploymentRequest target, boolean awaitProgress, Consumer<String> status)
+    public static List<Diagnosis> ofShards(
+            ConnectTarget cluster, DeploymentRequest request, boolean awaitProgress, Consumer<String> status)
             throws InterruptedException {
-        Reading<Map<String, ConnectorFacts>> all = connect.reader(target.name()).read();
-        List<Diagnosis> diagnoses = new ArrayList<>();
-        for (ConnectorFacts found : new TreeMap<>(all.value().orElse(Map.of())).values()) {
-            if (found.name().equals(target.name())
-                    || Shard.of(found.name()).base().equals(target.name())) {
-                diagnoses.add(ofDeployed(connect, found, target, awaitProgress, status));
-            }
-        }
-        if (diagnoses.isEmpty()) {
+        // Concurrently, so that the timeouts do not add up.
+        CompletableFuture<Optional<Finding>> kafka = CompletableFuture.supplyAsync(() -> kafkaOutage(request));
+        Reading<Map<String, ConnectorFacts>> all = new ConnectReader(cluster, StatusObserver.OUTAGE).read();
+        Optional<Finding> outage = kafka.join();
+        DeploymentRequest target = available(request, outage);
+        List<ConnectorFacts> shards = ConnectorFacts.withShards(all.value().orElse(Map.of()), target.name());
+        if (shards.isEmpty()) {
             List<Finding> findings = new ArrayList<>(List.of(missing(target.name(), all)));
             if (all.value().isEmpty()) {
                 findings.addAll(WithoutConnect.check(target));
             }
-            diagnoses.add(new Diagnosis(Pipeline.of(Map.of()), findings));
+            return List.of(new Diagnosis(Pipeline.of(Map.of()), findings).with(outage));
+        }
+        Optional<Finding> obstacle = outage.or(
+                () -> workerOutage(cluster, shards.get(0).name(), target.kafka().isPresent()));
+        List<Diagnosis> diagnoses = new ArrayList<>();
+        for (ConnectorFacts found : shards) {
+            DeploymentRequest deployed = new DeploymentRequest(
+                    found.name(), found.config(), target.database(), target.kafka(), target.accepted());
+            diagnoses.add(
+                    obstacle.isPresent()
+                            ? ofSettings(deployed).with(state(found)).with(obstacle)
+                            : ofDeployed(cluster, found, deployed, awaitProgress, status));
         }
         return diagnoses;
     }
 
+    private Diagnosis with(Optional<Finding> finding) {
+        return new Diagnosis(
+                pipeline, Stream.concat(finding.stream(), findings.stream()).toList());
+    }
+
+    private static DeploymentRequest available(DeploymentRequest target, Optional<Finding> kafkaOutage) {
+        return kafkaOutage.isEmpty()
+                ? target
+                : new DeploymentRequest(
+                        target.name(), target.settings(), target.database(), Optional.empty(), target.accepted());
+    }
+
+    private static Optional<Finding> kafkaOutage(DeploymentRequest target) {
+        try {
+            target.kafka().ifPresent(KafkaReader::requireReachable);
+            return Optional.empty();
+        } catch (KafkaException e) {
+            return Optional.of(Finding.error(
+                    "KAFKA",
+                    "brokers",
+                    KafkaClients.failure(target.kafka().orElseThrow(), e),
+                    "Start the brokers, or correct --bootstrap-servers."));
+        }
+    }
+
+    /** A worker without Kafka still lists its connectors. If Kafka is known to be up, a slow offset request is no sign of an outage. */
+    private static Optional<Finding> workerOutage(ConnectTarget cluster, String connector, boolean kafkaIsUp) {
+        try {
+            client(cluster, StatusObserver.OUTAGE)
+                    .get(ConnectClient.path(connector) + (kafkaIsUp ? "/config" : "/offsets"));
+            return Optional.empty();
+        } catch (ConnectRestException e) {
+            String fix = "Check the brokers and the worker's log."
+                    + (kafkaIsUp ? "" : " If the offsets topic is large, pass --bootstrap-servers.");
+            return e.status() == 0
+                    ? Optional.of(Finding.error("KAFKA_CONNECT", "worker", String.valueOf(e.getMessage()), fix))
+                    : Optional.empty();
+        }
+    }
+
+    private static ConnectClient client(ConnectTarget cluster, Duration timeout) {
+        return new ConnectClient(cluster.url(), cluster.user(), cluster.password(), timeout);
+    }
+
     private static Diagnosis ofDeployed(
-            ConnectArgument connect,
+            ConnectTarget cluster,
             ConnectorFacts found,
-            DeploymentRequest target,
+            DeploymentRequest deployed,
             boolean awaitProgress,
             Consumer<String> status)
             throws InterruptedException {
-        DeploymentRequest deployed = new DeploymentRequest(
-                found.name(), found.config(), target.database(), target.kafka(), target.accepted());
-        Deployment deployment = new Deployment(connect.client(), connect.reader(found.name()), deployed);
+        Deployment deployment = new Deployment(
+                client(cluster, ConnectClient.CHANGE_TIMEOUT),
+                new ConnectReader(cluster.watching(Set.of(found.name())), REQUEST_TIMEOUT),
+                deployed);
         List<Finding> findings = new ArrayList<>(state(found).stream().toList());
         try {
             Deployment.Plan review = deployment.plan();
             findings.addAll(review.problems());
             if (!review.complete()) {
-                findings.addAll(ofFile(deployed).findings());
+                findings.addAll(ofSettings(deployed).findings());
             } else if (awaitProgress && findings.stream().noneMatch(Finding::blocksDeployment)) {
                 findings.addAll(deployment.awaitProgress(review, status));
             }
@@ -92,7 +160,7 @@ record Diagnosis(Pipeline pipeline, List<Finding> findings) {
                     "worker",
                     String.valueOf(e.getMessage()),
                     "Check the brokers and the worker's log."));
-            findings.addAll(ofFile(deployed).findings());
+            findings.addAll(ofSettings(deployed).findings());
         }
         return new Diagnosis(
                 Pipeline.of(deployed.settings()), findings.stream().distinct().toList());

@@ -17,7 +17,7 @@ class EscalationPolicyTest {
         Forecast slotFirst = new Forecast(OptionalDouble.of(60), OptionalDouble.of(100_000));
 
         assertThat(EscalationPolicy.EMERGENCY.isReached(slotFirst)).isTrue();
-        assertThat(EscalationPolicy.LOOK.isReached(Forecast.NONE)).isFalse();
+        assertThat(EscalationPolicy.INVESTIGATE.isReached(Forecast.NONE)).isFalse();
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.outboxcdc.admin.internal.read;
 
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
@@ -28,6 +30,7 @@ import java.util.stream.Collectors;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 /** What a worker answers that is not at work, on a real connection. */
@@ -44,6 +47,29 @@ class ConnectReaderAnswersTest {
     @AfterEach
     void stop() {
         server.stop(0);
+    }
+
+    @Test
+    void aStartingWorkerIsRetriedAndNeverTakenForAMissingConnector() {
+        AtomicInteger requests = new AtomicInteger();
+        answer(exchange -> {
+            int request = requests.incrementAndGet();
+            byte[] body = (request < 4
+                            ? "<html>Not Found</html>"
+                            : request == 4 ? "{\"slot.name\": \"a\"}" : "{\"message\": \"Connector outbox not found\"}")
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(request == 4 ? 200 : 404, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+        ConnectClient polling = new ConnectClient(url, Optional.empty(), Optional.empty(), Duration.ofSeconds(9));
+        ConnectClient retrying = new ConnectClient(url, Optional.empty(), Optional.empty(), Duration.ofMinutes(1));
+
+        assertThatThrownBy(() -> polling.config("outbox")).isInstanceOf(ConnectRestException.class);
+        assertThat(retrying.config("outbox")).contains(Map.of("slot.name", "a"));
+        assertThat(retrying.config("outbox")).isEmpty();
+        assertThat(requests).hasValue(5);
     }
 
     @Test

@@ -1,4 +1,0 @@
-@NullMarked
-package io.outboxcdc.admin.internal.sample;
-
-import org.jspecify.annotations.NullMarked;

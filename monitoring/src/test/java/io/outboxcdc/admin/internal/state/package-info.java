@@ -1,4 +1,0 @@
-@NullMarked
-package io.outboxcdc.admin.internal.state;
-
-import org.jspecify.annotations.NullMarked;

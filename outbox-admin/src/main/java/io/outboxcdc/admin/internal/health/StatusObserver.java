@@ -1,0 +1,172 @@
+package io.outboxcdc.admin.internal.health;
+
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.metric.KafkaHistory;
+import io.outboxcdc.admin.internal.metric.Measurements;
+import io.outboxcdc.admin.internal.read.ConnectReader;
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.read.UnresolvedCounts;
+import io.outboxcdc.admin.internal.sample.Sampler;
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.sample.Sources;
+import io.outboxcdc.admin.internal.state.Backlog;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.InsertCount;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.OutboxFacts;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.internal.state.Thresholds;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Samples one pipeline as the monitor does, until there is a verdict. Not thread-safe. */
+public final class StatusObserver implements AutoCloseable {
+
+    public static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** How long a source may be unavailable before that is reported. */
+    public static final Duration OUTAGE = Duration.ofSeconds(4);
+
+    private static final int SAMPLES_PER_STATUS = 4;
+
+    /** The shards share the {@code backlog}, and the {@code rate} of events written per second. */
+    public record Status(HealthReport health, List<SlotStatus> slots, Backlog backlog, Optional<Double> rate) {
+
+        public SlotStatus worstShard() {
+            return Collections.max(
+                    slots,
+                    Comparator.comparing(HealthReport::ofShard)
+                            .thenComparingDouble(slot -> slot.measures().lag().seconds()));
+        }
+    }
+
+    private final Instant started = Instant.now();
+    private final KafkaHistory kafka = new KafkaHistory();
+    private final Sources sources;
+    private final Sampler sampler;
+    private final UnresolvedCounts counts;
+    private final String firstShard;
+    private Instant lastAvailable = started;
+    private Optional<InsertCount> baseline = Optional.empty();
+    private int samples;
+    private int failures;
+
+    /** Throws {@link IllegalArgumentException} if the request identifies no slot. */
+    public StatusObserver(StatusRequest request) {
+        Reading<Map<String, ConnectorFacts>> deployed = request.cluster()
+                .map(cluster -> new ConnectReader(cluster, OUTAGE).read())
+                .orElse(Reading.known(Map.of()));
+        List<ExpectedSlot> slots = request.expectedSlots(deployed.value().orElse(Map.of()));
+        Set<String> connectors = slots.stream()
+                .flatMap(slot -> slot.connector().stream())
+                .map(ExpectedSlot.ConnectorRef::name)
+                .collect(Collectors.toSet());
+        DatabaseAddress address = request.database();
+        DatabaseTarget database = new DatabaseTarget(
+                StatusRequest.DATABASE,
+                address.jdbcUrlWithoutPassword(),
+                address.user(),
+                address.password(),
+                slots,
+                Optional.empty(),
+                OptionalLong.empty(),
+                Optional.empty(),
+                List.of());
+        sources = new Sources(
+                List.of(database),
+                request.cluster().map(cluster -> cluster.watching(connectors)).stream()
+                        .toList());
+        deployed.reason()
+                .ifPresent(reason ->
+                        sources.reportFailure(request.cluster().orElseThrow().name(), reason));
+        sampler = new Sampler(Clock.systemUTC(), sources, List.of(database), Thresholds.USUAL, INTERVAL);
+        firstShard = slots.get(0).key();
+        counts = new UnresolvedCounts(database, slot -> slot.equals(slots.get(0)) ? request.kafka() : Map.of());
+    }
+
+    /** Takes a sample, and returns a status if one is due. Slots have {@code wait} from the start to catch up, except in an outage. */
+    public Optional<Status> sample(Duration wait) {
+        sources.database(StatusRequest.DATABASE).expireTableStatistics();
+        Snapshot snapshot = sampler.sample();
+        kafka.take(snapshot);
+        Observation first = snapshot.slots().get(0).observation();
+        first.server().value().ifPresent(server -> counts.refresh(server.publications()));
+        Optional<InsertCount> inserts = first.server()
+                .value()
+                .map(server -> server.outboxes().get(first.expected().slot()))
+                .flatMap(OutboxFacts::inserts);
+        // The first sample may not know all tables yet.
+        if (++samples <= 2) {
+            baseline = inserts;
+        }
+        boolean outage = isOutage(first);
+        boolean decided = snapshot.slots().stream().allMatch(StatusObserver::isDecided)
+                || snapshot.time().isAfter(started.plus(wait));
+        if (!outage && (samples < SAMPLES_PER_STATUS || failures > 0 || !decided)) {
+            return Optional.empty();
+        }
+        samples = 0;
+        counts.await(outage ? Duration.ofMillis(400) : Duration.ofMinutes(10));
+        Backlog backlog = backlog();
+        Map<String, Backlog> backlogs = new HashMap<>(counts.backlogs());
+        backlogs.replaceAll((shard, own) -> backlog);
+        List<AlertCondition> alerts = AlertCondition.of(
+                snapshot, Measurements.of(snapshot, new Measurements.Extras(kafka)), Set.of(), (rule, labels) -> false);
+        return Optional.of(new Status(
+                HealthReport.of(snapshot, backlogs, alerts),
+                snapshot.slots(),
+                backlog,
+                inserts.flatMap(now -> baseline.flatMap(now::perSecondSince))));
+    }
+
+    @Override
+    public void close() {
+        counts.close();
+        sources.close();
+    }
+
+    private Backlog backlog() {
+        return Objects.requireNonNull(counts.backlogs().get(firstShard));
+    }
+
+    private boolean isOutage(Observation sample) {
+        boolean down = sample.server().value().isEmpty()
+                || sample.connector().flatMap(Reading::reason).isPresent()
+                || sample.isKafkaDown();
+        failures = down || sample.kafka().flatMap(Reading::reason).isPresent() ? failures + 1 : 0;
+        if (failures == 0) {
+            lastAvailable = sample.now();
+            // Without Connect, only the count reads Kafka.
+            return sample.kafka().isEmpty()
+                    && samples >= SAMPLES_PER_STATUS
+                    && backlog()
+                            .deadLetters()
+                            .filter(count -> count.value().isEmpty() && !count.equals(Backlog.NOT_COUNTED))
+                            .isPresent();
+        }
+        // A new client can miss one timeout while Kafka is healthy.
+        return (down || failures > 1) && sample.now().isAfter(lastAvailable.plus(OUTAGE));
+    }
+
+    private static boolean isDecided(SlotStatus slot) {
+        Health health = HealthReport.ofShard(slot);
+        return health == Health.FAILING
+                || slot.finding().state() == SlotState.STALLED_DOWNSTREAM
+                || (health != Health.UNKNOWN && !slot.measures().lag().atLeast());
+    }
+}

@@ -1,0 +1,14 @@
+package io.outboxcdc.admin.internal.state;
+
+import java.util.Optional;
+
+/**
+ * What awaits an operator in one pipeline.
+ *
+ * @param deadLetters unresolved ones; empty if Kafka is not configured
+ * @param parked inbox messages
+ */
+public record Backlog(Optional<Reading<Long>> deadLetters, Reading<Long> parked) {
+
+    public static final Reading<Long> NOT_COUNTED = Reading.unknown("not counted yet");
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.outboxcdc.admin.connect;
-
-import org.jspecify.annotations.NullMarked;
