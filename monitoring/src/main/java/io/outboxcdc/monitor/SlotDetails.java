@@ -68,7 +68,7 @@ final class SlotDetails {
     private String found(AlertRule rule, SlotStatus slot) {
         List<String> sentences = new ArrayList<>();
         for (Metric metric : rule.metrics()) {
-            measured(metric, slot)
+            Measurement.ofSlot(measurements, metric, slot.expected())
                     .flatMap(value -> figure(metric, value, slot.finding().state()))
                     .ifPresent(sentences::add);
         }
@@ -114,14 +114,7 @@ final class SlotDetails {
         return String.join(" ", sentences);
     }
 
-    private Optional<Double> measured(Metric metric, SlotStatus slot) {
-        List<String> labels =
-                List.of(slot.expected().database(), slot.expected().slot());
-        return measurements.stream()
-                .filter(found -> found.metric() == metric && found.labels().equals(labels))
-                .map(Measurement::value)
-                .findFirst();
-    }
+    
 
     /** Of what neither the state nor the forecast speaks. */
     private static Optional<String> figure(Metric metric, double value, SlotState state) {

@@ -214,16 +214,10 @@ public final class Actions {
         ExpectedSlot expected = status.expected();
         boolean wasUsed = status.observation().memory().seen()
                 || status.observation().storedOffset().isPresent();
-        boolean standby = status.observation()
-                .server()
-                .value()
-                .map(ServerFacts::inRecovery)
-                .orElse(true);
+        
         boolean reads = facts.slotOtherThan(expected.slot()).isEmpty()
                 && !plans.getOrDefault(connector.toString(), RestartPlan.NONE).readsElsewhere(facts.database());
-        // The monitor's own address may lead to another server than the connector's.
-        boolean another = status.observation().serverChange().isPresent();
-        if (!wasUsed || standby || !reads || another) {
+        if (!wasUsed || !reads || !status.observation().isExpectedPrimary()) {
             return;
         }
         perform(

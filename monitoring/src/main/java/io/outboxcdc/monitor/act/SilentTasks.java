@@ -38,10 +38,6 @@ final class SilentTasks {
     private static boolean couldRead(Observation sample) {
         return sample.memory().lastActive().isPresent()
                 && sample.connectReadsKafka()
-                && sample.serverChange().isEmpty()
-                && sample.server()
-                        .value()
-                        .filter(server -> !server.inRecovery())
-                        .isPresent();
+                && sample.isExpectedPrimary();
     }
 }

@@ -36,9 +36,7 @@ record Overview(View view) {
                 .map(given -> " --connector '" + given.replace("'", "'\\''") + "'")
                 .orElse("");
         boolean paused = slot.filter(found -> Stage.slot(found.finding()).health() != Health.FAILING)
-                .flatMap(found -> found.observation().connector())
-                .flatMap(Reading::value)
-                .flatMap(found -> found)
+                .flatMap(found -> found.observation().connectorFacts())
                 .filter(found -> found.state().equals("PAUSED"))
                 .isPresent();
         return switch (alert.rule()) {

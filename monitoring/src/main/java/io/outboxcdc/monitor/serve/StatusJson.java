@@ -75,14 +75,11 @@ final class StatusJson {
         outbox(view, slot)
                 .map(OutboxFacts::partitions)
                 .filter(partitions -> !partitions.isEmpty())
-                .ifPresent(partitions -> partitions(json.putArray("partitions"), partitions));
+                .ifPresent(partitions -> json.set("partitions", JSON.valueToTree(partitions)));
         return json;
     }
 
-    private static void partitions(ArrayNode list, List<Partition> partitions) {
-        partitions.forEach(
-                partition -> list.addObject().put("name", partition.name()).put("bounds", partition.bounds()));
-    }
+    
 
     private static void connectors(ArrayNode list, ClusterStatus cluster) {
         for (String name : cluster.watched()) {
@@ -132,9 +129,9 @@ final class StatusJson {
                             .lastKnown(slot.expected())
                             .map(server -> server.wal().diskFree().isPresent())
                             .orElse(false));
-            measured(view, slot, Metric.HEARTBEAT_AGE_SECONDS)
+            Measurement.ofSlot(view.measurements(), Metric.HEARTBEAT_AGE_SECONDS, slot.expected())
                     .ifPresent(value -> json.put("heartbeat_age_seconds", value));
-            measured(view, slot, Metric.DEAD_LETTERS_RECENTLY)
+            Measurement.ofSlot(view.measurements(), Metric.DEAD_LETTERS_RECENTLY, slot.expected())
                     .ifPresent(value -> json.put("dead_letters_per_minute", value / 10));
             outbox(view, slot).ifPresent(outbox -> {
                 ObjectNode table = json.putObject("outbox");
@@ -196,14 +193,7 @@ final class StatusJson {
                 .map(facts -> facts.outboxes().get(slot.expected().slot()));
     }
 
-    private static Optional<Double> measured(View view, SlotStatus slot, Metric metric) {
-        List<String> labels =
-                List.of(slot.expected().database(), slot.expected().slot());
-        return view.measurements().stream()
-                .filter(found -> found.metric() == metric && found.labels().equals(labels))
-                .map(Measurement::value)
-                .findFirst();
-    }
+    
 
     private static void points(ArrayNode list, List<Point> points) {
         points.forEach(point -> list.addArray().add(point.millis()).add(point.value()));

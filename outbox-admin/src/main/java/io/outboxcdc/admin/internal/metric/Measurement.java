@@ -1,5 +1,8 @@
 package io.outboxcdc.admin.internal.metric;
 
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import java.util.Optional;
+
 import java.util.List;
 
 /**
@@ -9,7 +12,11 @@ import java.util.List;
  */
 public record Measurement(Metric metric, List<String> labels, double value) {
 
-    /** The value of a label; empty text when the metric has no such label. */
+    public static Optional<Double> ofSlot(List<Measurement> all, Metric metric, ExpectedSlot slot) {
+return all.stream().filter(found -> found.metric == metric && found.labels.equals(List.of(slot.database(), slot.slot()))).map(Measurement::value).findFirst();
+}
+
+/** The value of a label; empty text when the metric has no such label. */
     public String label(String name) {
         int index = metric.of().labels().indexOf(name);
         return index < 0 ? "" : labels.get(index);

@@ -41,6 +41,9 @@ public final class Measurements {
     private final Extras extras;
     private final List<Measurement> all = new ArrayList<>();
 
+/** Of the slot, database, cluster or connector being measured. */
+private List<String> labels = List.of();
+
     /** Values from outside the sample. {@code upkeep} is by database. */
     public record Extras(
             long samples, ActionCounts actions, KafkaHistory watch, Map<String, MaintenanceCounts> upkeep) {
@@ -66,8 +69,9 @@ public final class Measurements {
     }
 
     private void slot(SlotStatus status) {
-        List<String> labels =
-                List.of(status.expected().database(), status.expected().slot());
+String name = status.expected().slot();
+        labels =
+                List.of(status.expected().database(), name);
         for (SlotState state : SlotState.values()) {
             add(
                     Metric.STATE,
@@ -78,192 +82,147 @@ public final class Measurements {
         Observation sample = status.observation();
         Optional<SlotFacts> facts = measures.facts();
         Optional<ServerFacts> server = snapshot.lastKnown(status.expected());
-        add(Metric.PRESENT, labels, flag(facts.isPresent()));
-        add(Metric.ACTIVE, labels, flag(facts.map(SlotFacts::active).orElse(false)));
-        add(Metric.RETAINED_BYTES, labels, measures.retainedBytes());
-        add(Metric.RETAINED_RATIO, labels, ratio(measures.retainedBytes(), server));
-        add(Metric.UNCONFIRMED_BYTES, labels, measures.unconfirmedBytes());
-        add(Metric.HELD_BEFORE_CONFIRM_BYTES, labels, measures.heldBeforeConfirmBytes());
-        add(
-                Metric.UNSENT_BYTES,
-                labels,
+        add(Metric.PRESENT, flag(facts.isPresent()));
+        add(Metric.ACTIVE, flag(facts.map(SlotFacts::active).orElse(false)));
+        add(Metric.RETAINED_BYTES, measures.retainedBytes());
+        add(Metric.RETAINED_RATIO, ratio(measures.retainedBytes(), server));
+        add(Metric.UNCONFIRMED_BYTES, measures.unconfirmedBytes());
+        add(Metric.HELD_BEFORE_CONFIRM_BYTES, measures.heldBeforeConfirmBytes());
+        add(Metric.UNSENT_BYTES,
                 walsender(facts).map(Walsender::unsentBytes).orElse(0L));
-        add(Metric.LAG_SECONDS, labels, measures.lag().seconds());
-        add(Metric.GROWTH_BYTES_PER_SECOND, labels, measures.growth().orElse(0));
-        add(Metric.SAFE_WAL_BYTES, labels, safe(facts));
-        add(
-                Metric.LOST_ETA_SECONDS,
-                labels,
+        add(Metric.LAG_SECONDS, measures.lag().seconds());
+        add(Metric.GROWTH_BYTES_PER_SECOND, measures.growth().orElse(0));
+        add(Metric.SAFE_WAL_BYTES, safe(facts));
+        add(Metric.LOST_ETA_SECONDS,
                 measures.forecast().slotLostSeconds().orElse(INFINITE));
-        add(
-                Metric.ETA_SECONDS,
-                labels,
+        add(Metric.ETA_SECONDS,
                 measures.forecast().first().map(Forecast.Event::seconds).orElse(INFINITE));
-        add(
-                Metric.REPLY_AGE_SECONDS,
-                labels,
+        add(Metric.REPLY_AGE_SECONDS,
                 walsender(facts)
                         .map(Walsender::replyAgeSeconds)
                         .orElse(OptionalDouble.empty())
                         .orElse(0));
-        add(Metric.STANDSTILL_SECONDS, labels, standstill(status));
-        add(Metric.OFFSET_GAP_BYTES, labels, measures.offsetGapBytes());
-        add(Metric.OFFSET_AHEAD_BYTES, labels, measures.offsetAheadBytes());
-        add(
-                Metric.SKIPPED_BYTES,
-                labels,
+        add(Metric.STANDSTILL_SECONDS, standstill(status));
+        add(Metric.OFFSET_GAP_BYTES, measures.offsetGapBytes());
+        add(Metric.OFFSET_AHEAD_BYTES, measures.offsetAheadBytes());
+        add(Metric.SKIPPED_BYTES,
                 sample.mismatch().skipped().map(Skipped::bytes).orElse(0L));
-        add(
-                Metric.OWES_EVENTS,
-                labels,
+        add(Metric.OWES_EVENTS,
                 flag(server.map(known ->
-                                known.registered().get(status.expected().slot()))
+                                known.registered().get(name))
                         .filter(SlotRegistration::replayPending)
                         .isPresent()));
-        add(Metric.SERVER_CHANGED, labels, flag(sample.serverChange().isPresent()));
-        add(
-                Metric.PUBLICATION_INTACT,
-                labels,
+        add(Metric.SERVER_CHANGED, flag(sample.serverChange().isPresent()));
+        add(Metric.PUBLICATION_INTACT,
                 // Independent of the state, which shows only the worst fault.
                 flag(sample.memory().publicationMadeAnew().isEmpty()
                         && server.map(known -> known.publications()
-                                        .get(status.expected().slot()))
+                                        .get(name))
                                 .map(found -> found.problem().isEmpty())
                                 .orElse(true)));
-        add(
-                Metric.CATALOG_XMIN_AGE_TRANSACTIONS,
-                labels,
+        add(Metric.CATALOG_XMIN_AGE_TRANSACTIONS,
                 facts.filter(found -> !found.isLost())
                         .map(SlotFacts::catalogXminAge)
                         .orElse(0L));
-        add(Metric.SPILLED_RECENTLY_BYTES, labels, measures.spilledRecently());
-        add(
-                Metric.SPILL_ON_DISK_BYTES,
-                labels,
+        add(Metric.SPILLED_RECENTLY_BYTES, measures.spilledRecently());
+        add(Metric.SPILL_ON_DISK_BYTES,
                 facts.flatMap(SlotFacts::decoding)
                         .map(Decoding::spilledOnDisk)
                         .orElse(OptionalLong.empty())
                         .orElse(0));
-        add(
-                Metric.FAILOVER_READY,
-                labels,
+        add(Metric.FAILOVER_READY,
                 flag(server.map(known -> Failover.problems(status.expected(), facts, known)
                                 .isEmpty())
                         .orElse(true)));
-        add(Metric.READER_MISSING, labels, flag(sample.mismatch().readerMissing()));
-        kafka(status, labels);
+        add(Metric.READER_MISSING, flag(sample.mismatch().readerMissing()));
+        kafka(status);
         Optional<OutboxFacts> outbox =
-                server.map(known -> known.outboxes().get(status.expected().slot()));
-        add(Metric.OUTBOX_ROWS, labels, outbox.map(OutboxFacts::estimatedRows).orElse(0L));
-        add(Metric.OUTBOX_BYTES, labels, outbox.map(OutboxFacts::bytes).orElse(0L));
-        add(
-                Metric.OUTBOX_PARTITIONS,
-                labels,
+                server.map(known -> known.outboxes().get(name));
+        add(Metric.OUTBOX_ROWS, outbox.map(OutboxFacts::estimatedRows).orElse(0L));
+        add(Metric.OUTBOX_BYTES, outbox.map(OutboxFacts::bytes).orElse(0L));
+        add(Metric.OUTBOX_PARTITIONS,
                 outbox.map(found -> found.partitions().size()).orElse(0));
-        add(
-                Metric.OUTBOX_PARTITIONS_AHEAD_SECONDS,
-                labels,
-                outbox.map(OutboxFacts::aheadSeconds)
-                        .orElse(OptionalDouble.empty())
-                        .orElse(INFINITE));
-        add(
-                Metric.OUTBOX_PARTITIONS_AHEAD_RATIO,
-                labels,
-                outbox.map(OutboxFacts::aheadRatio)
-                        .orElse(OptionalDouble.empty())
-                        .orElse(INFINITE));
+        add(Metric.OUTBOX_PARTITIONS_AHEAD_SECONDS,
+                outbox.map(found -> found.aheadSeconds().orElse(INFINITE)).orElse(INFINITE));
+        add(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO,
+                outbox.map(found -> found.aheadRatio().orElse(INFINITE)).orElse(INFINITE));
     }
 
-    private void kafka(SlotStatus status, List<String> labels) {
+    private void kafka(SlotStatus status) {
         if (status.observation().kafka().isEmpty()) {
             return;
         }
         String key = status.expected().key();
-        add(Metric.HEARTBEAT_AGE_SECONDS, labels, extras.watch().heartbeatAge(key, snapshot.time()));
-        add(Metric.DEAD_LETTERS, labels, extras.watch().deadLetters(key));
-        add(Metric.DEAD_LETTERS_RECENTLY, labels, extras.watch().deadLettersRecently(key, snapshot.time()));
+        add(Metric.HEARTBEAT_AGE_SECONDS, extras.watch().heartbeatAge(key, snapshot.time()));
+        add(Metric.DEAD_LETTERS, extras.watch().deadLetters(key));
+        add(Metric.DEAD_LETTERS_RECENTLY, extras.watch().deadLettersRecently(key, snapshot.time()));
     }
 
     private void database(DatabaseStatus status) {
-        List<String> labels = List.of(status.name());
+        labels = List.of(status.name());
         Optional<ServerFacts> known = status.lastKnown();
-        add(Metric.DATABASE_UP, labels, flag(status.reading().value().isPresent()));
-        add(Metric.WAL_BYTES, labels, known.map(facts -> facts.wal().bytes()).orElse(0L));
-        add(Metric.WAL_HELD_BYTES, labels, known.map(ServerFacts::heldBytes).orElse(0L));
+        add(Metric.DATABASE_UP, flag(status.reading().value().isPresent()));
+        add(Metric.WAL_BYTES, known.map(facts -> facts.wal().bytes()).orElse(0L));
+        add(Metric.WAL_HELD_BYTES, known.map(ServerFacts::heldBytes).orElse(0L));
         long heldByOthers = snapshot.otherHolders(status).stream()
                 .findFirst()
                 .map(Holder::retainedBytes)
                 .orElse(0L);
-        add(Metric.WAL_HELD_BY_OTHERS_BYTES, labels, heldByOthers);
-        add(Metric.WAL_HELD_BY_OTHERS_RATIO, labels, ratio(heldByOthers, known));
-        add(
-                Metric.ARCHIVE_READY_SEGMENTS,
-                labels,
+        add(Metric.WAL_HELD_BY_OTHERS_BYTES, heldByOthers);
+        add(Metric.WAL_HELD_BY_OTHERS_RATIO, ratio(heldByOthers, known));
+        add(Metric.ARCHIVE_READY_SEGMENTS,
                 known.map(facts -> facts.wal().readyToArchive()).orElse(0L));
-        add(
-                Metric.ARCHIVER_FAILING,
-                labels,
+        add(Metric.ARCHIVER_FAILING,
                 flag(known.map(facts -> facts.wal().archiverFailing()).orElse(false)));
         OptionalLong free = known.map(facts -> facts.wal().diskFree()).orElse(OptionalLong.empty());
-        add(Metric.DISK_KNOWN, labels, flag(free.isPresent()));
-        add(Metric.DISK_FREE_BYTES, labels, free.orElse(0));
-        add(Metric.DISK_ROOM_RATIO, labels, known.map(ServerFacts::roomRatio).orElse(1.0));
-        add(Metric.DISK_FULL_ETA_SECONDS, labels, status.diskFullSeconds().orElse(INFINITE));
-        add(Metric.OLDEST_WRITER_AGE_SECONDS, labels, oldest(known, writer -> !writer.prepared()));
-        add(Metric.OLDEST_PREPARED_AGE_SECONDS, labels, oldest(known, OpenWriter::prepared));
-        add(Metric.PREFLIGHT_FINDINGS, labels, status.preflight().size());
-        known.flatMap(ServerFacts::relay).ifPresent(relay -> relay(labels, relay));
+        add(Metric.DISK_KNOWN, flag(free.isPresent()));
+        add(Metric.DISK_FREE_BYTES, free.orElse(0));
+        add(Metric.DISK_ROOM_RATIO, known.map(ServerFacts::roomRatio).orElse(1.0));
+        add(Metric.DISK_FULL_ETA_SECONDS, status.diskFullSeconds().orElse(INFINITE));
+        add(Metric.OLDEST_WRITER_AGE_SECONDS, oldest(known, writer -> !writer.prepared()));
+        add(Metric.OLDEST_PREPARED_AGE_SECONDS, oldest(known, OpenWriter::prepared));
+        add(Metric.PREFLIGHT_FINDINGS, status.preflight().size());
+        known.flatMap(ServerFacts::relay).ifPresent(this::relay);
     }
 
-    private void relay(List<String> labels, Reading<RelayFacts> relay) {
+    private void relay(Reading<RelayFacts> relay) {
         Optional<RelayFacts> facts = relay.value();
-        add(Metric.RELAY_BACKLOG_KNOWN, labels, flag(facts.isPresent()));
-        add(Metric.RELAY_WAITING_EVENTS, labels, facts.map(RelayFacts::waiting).orElse(0L));
-        add(
-                Metric.RELAY_OLDEST_EVENT_SECONDS,
-                labels,
+        add(Metric.RELAY_BACKLOG_KNOWN, flag(facts.isPresent()));
+        add(Metric.RELAY_WAITING_EVENTS, facts.map(RelayFacts::waiting).orElse(0L));
+        add(Metric.RELAY_OLDEST_EVENT_SECONDS,
                 facts.map(RelayFacts::oldestSeconds).orElse(0.0));
-        add(Metric.RELAY_INSTANCES, labels, facts.map(RelayFacts::instances).orElse(0));
+        add(Metric.RELAY_INSTANCES, facts.map(RelayFacts::instances).orElse(0));
     }
 
     private void cluster(ClusterStatus status) {
+labels = List.of(status.name());
         add(
                 Metric.CONNECT_UP,
-                List.of(status.name()),
                 flag(status.reading().value().isPresent()));
         status.kafka()
                 .ifPresent(kafka -> add(
                         Metric.KAFKA_UP,
-                        List.of(status.name()),
                         flag(kafka.value().isPresent())));
         for (GroupLag lag : status.lags()) {
             add(Metric.CONSUMER_LAG_RECORDS, List.of(status.name(), lag.group(), lag.topic()), lag.records());
         }
         for (String name : status.watched()) {
-            List<String> labels = List.of(status.name(), name);
+            labels = List.of(status.name(), name);
             Optional<ConnectorFacts> connector =
                     Optional.ofNullable(status.lastKnown().get(name));
-            add(
-                    Metric.CONNECTOR_RUNNING,
-                    labels,
+            add(Metric.CONNECTOR_RUNNING,
                     flag(connector.map(found -> found.state().equals("RUNNING")).orElse(false)));
-            add(
-                    Metric.CONNECTOR_FAILED_TASKS,
-                    labels,
+            add(Metric.CONNECTOR_FAILED_TASKS,
                     connector.map(found -> found.failedTasks().size()).orElse(0));
-            add(
-                    Metric.CONNECTOR_RUNNING_TASKS,
-                    labels,
+            add(Metric.CONNECTOR_RUNNING_TASKS,
                     connector
                             .map(found -> found.tasks().stream()
                                     .filter(task -> task.state().equals("RUNNING"))
                                     .count())
                             .orElse(0L));
             String key = status.name() + "/" + name;
-            add(Metric.CONNECTOR_RESTARTS, labels, extras.actions().restarts().getOrDefault(key, 0L));
-            add(
-                    Metric.CONNECTOR_RESTARTS_RECENTLY,
-                    labels,
+            add(Metric.CONNECTOR_RESTARTS, extras.actions().restarts().getOrDefault(key, 0L));
+            add(Metric.CONNECTOR_RESTARTS_RECENTLY,
                     extras.actions().restartsRecently().getOrDefault(key, 0L));
         }
     }
@@ -315,11 +274,7 @@ public final class Measurements {
         return on ? 1 : 0;
     }
 
-    private void add(Metric metric, List<String> labels, double value) {
-        all.add(new Measurement(metric, labels, value));
-    }
+    private void add(Metric metric, Number value) { add(metric, labels, value); }
 
-    private void add(Metric metric, List<String> labels, long value) {
-        add(metric, labels, (double) value);
-    }
+private void add(Metric metric, List<String> series, Number value) { all.add(new Measurement(metric, series, value.doubleValue())); }
 }

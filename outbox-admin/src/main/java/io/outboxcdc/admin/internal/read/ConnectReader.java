@@ -122,11 +122,7 @@ public final class ConnectReader {
     }
 
     private Map<String, String> config(String name, JsonNode connector) {
-        Map<String, String> config = new HashMap<>();
-        for (Map.Entry<String, JsonNode> setting :
-                connector.path("info").path("config").properties()) {
-            config.put(setting.getKey(), setting.getValue().asText(""));
-        }
+        Map<String, String> config = ConnectClient.settings(connector.at("/info/config"));
         config.computeIfPresent(
                 PREFIX, (key, value) -> value.contains(REFERENCE) ? prefixes.getOrDefault(name, value) : value);
         return config;

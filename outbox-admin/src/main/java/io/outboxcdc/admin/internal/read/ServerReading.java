@@ -159,17 +159,11 @@ final class ServerReading {
     }
 
     private Wal wal() throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.wal(capabilities));
-                ResultSet row = query.executeQuery()) {
-            row.next();
-            WalVolume volume = WalVolume.of(target, row.getLong("bytes"));
-            return new Wal(
-                    row.getLong("bytes"),
-                    row.getLong("ready"),
-                    row.getBoolean("archiver_failing"),
-                    volume.free(),
-                    volume.total());
-        }
+        Queries.RowMapper<Wal> mapper = row -> {
+long bytes = row.getLong("bytes");
+WalVolume volume = WalVolume.of(target, bytes);
+return new Wal(bytes, row.getLong("ready"), row.getBoolean("archiver_failing"), volume.free(), volume.total()); };
+return queries.list(ServerSql.wal(capabilities), mapper).get(0);
     }
 
     private List<OpenWriter> writers() throws SQLException {

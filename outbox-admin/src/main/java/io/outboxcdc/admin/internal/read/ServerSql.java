@@ -65,7 +65,7 @@ final class ServerSql {
                 FROM pg_partition_tree($table) t JOIN pg_class c ON c.oid = t.relid
                 UNION
                 SELECT c.oid, c.relname, c.relkind, NULL FROM pg_class c WHERE c.oid = $table)
-            SELECT t.relname AS name, t.bounds, coalesce(s.n_live_tup, 0) AS rows,
+            SELECT t.relname AS name, t.bounds, coalesce(s.n_live_tup, 0) AS rows, s.n_tup_ins AS inserted,
                 CASE WHEN t.relkind = 'p' THEN 0 ELSE coalesce(pg_total_relation_size(t.oid), 0) END AS bytes
             FROM tables t LEFT JOIN pg_stat_all_tables s ON s.relid = t.oid
             ORDER BY t.bounds NULLS FIRST, t.relname

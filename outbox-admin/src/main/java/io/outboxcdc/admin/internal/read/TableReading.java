@@ -1,5 +1,7 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.internal.state.InsertCount;
+
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.internal.state.OutboxFacts;
@@ -44,21 +46,20 @@ final class TableReading {
                 first.partitions(),
                 first.aheadSeconds(),
                 first.makeAheadSeconds(),
-                InsertCounts.read(
-                        connection, tables.stream().map(TableName::sql).toList()));
+                all.stream().flatMap(facts -> facts.inserts().stream()).reduce((one, other) -> new InsertCount(one.rows() + other.rows(), other.millis())));
     }
 
     private OutboxFacts read(TableName name) throws SQLException {
         String table = name.sql();
         long rows = 0;
-        long bytes = 0;
+        long bytes = 0; long inserted = 0;
         List<Partition> partitions = new ArrayList<>();
         try (PreparedStatement query = connection.prepareStatement(ServerSql.OUTBOX)) {
             query.setString(1, table);
             query.setString(2, table);
             try (ResultSet row = query.executeQuery()) {
                 while (row.next()) {
-                    rows += row.getLong("rows");
+                    rows += row.getLong("rows"); inserted += row.getLong("inserted");
                     bytes += row.getLong("bytes");
                     String bounds = row.getString("bounds");
                     if (bounds != null) {
@@ -73,8 +74,7 @@ final class TableReading {
                 bytes,
                 partitions,
                 ahead,
-                ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(name),
-                Optional.empty());
+                ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(name), Optional.of(new InsertCount(inserted, System.currentTimeMillis())));
     }
 
     private OptionalDouble ahead(String table) throws SQLException {

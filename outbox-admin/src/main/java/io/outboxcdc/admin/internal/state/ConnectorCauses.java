@@ -94,7 +94,7 @@ final class ConnectorCauses {
             return "Kafka Connect does not return the stored offset ("
                     + connector.get().offset().reason().get() + "), so check Kafka first";
         }
-        if (connector.isPresent() && connector.get().lacksHeartbeats()) {
+        if (connector.filter(ConnectorFacts::lacksHeartbeats).isPresent()) {
             return "the connector has no heartbeat.action.query or heartbeat.interval.ms, and without both an idle outbox confirms nothing";
         }
         if (sample.connector().map(reading -> reading.reason().isPresent()).orElse(false)) {

@@ -90,7 +90,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
                                 .flatMap(StoredOffset::farthest)
                                 .filter(offset -> offset.isAfter(found.from()))
                                 .isPresent())
-                .or(() -> ahead.filter(found -> isExpectedPrimary(sample))
+                .or(() -> ahead.filter(found -> sample.isExpectedPrimary())
                         .map(found -> new Skipped(found.head(), found.offset(), sample.now(), Optional.of(false))))
                 .filter(found -> found.setForward().orElse(false) || !sample.taskChecksContinuity())
                 .or(() -> setForward(sample));
@@ -107,14 +107,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
                 .map(offset -> new Skipped(slot.get(), offset, sample.now(), Optional.of(true)));
     }
 
-    /** A standby may merely lag, and an unexpected server may be the wrong one. */
-    private static boolean isExpectedPrimary(Observation sample) {
-        return sample.serverChange().isEmpty()
-                && sample.server()
-                        .value()
-                        .filter(server -> !server.inRecovery())
-                        .isPresent();
-    }
+    
 
     static boolean isStopped(Observation sample) {
         return sample.connectorFacts()

@@ -129,7 +129,10 @@ public record Observation(
                 .findFirst();
     }
 
-    /** Empty unless both the database and the connector were read. */
+    /** A standby may merely lag, and an unexpected server may be the wrong one. */
+public boolean isExpectedPrimary() { return serverChange.isEmpty() && !server.value().map(ServerFacts::inRecovery).orElse(true); }
+
+/** Empty unless both the database and the connector were read. */
     Optional<OffsetCheck> offsetCheck() {
         return server.value()
                 .flatMap(facts -> connectorFacts()
@@ -140,7 +143,7 @@ public record Observation(
                                 storedOffset(),
                                 new OffsetCheck.History(
                                         facts.systemIdentifier(),
-                                        facts.inRecovery() || serverChange.isPresent() ? 0 : facts.timeline(),
+                                        isExpectedPrimary() ? facts.timeline() : 0,
                                         headAfterOffset.orElse(facts.head())))));
     }
 
