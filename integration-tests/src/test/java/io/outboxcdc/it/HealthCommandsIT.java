@@ -1,5 +1,9 @@
 package io.outboxcdc.it;
 
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.TestMethodOrder;
+
+import org.junit.jupiter.api.Order;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
@@ -16,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** A second service's pipeline, in a database that also has {@code public.outbox}. */
 @Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HealthCommandsIT extends OperatedPipeline {
 
     private static final String CONNECTOR = " --connector=billing";
@@ -73,7 +78,15 @@ class HealthCommandsIT extends OperatedPipeline {
                 .doesNotContain("not delivering");
     }
 
-    /** The wait is longer than the test's own timeout. */
+    @Test @Order(Integer.MAX_VALUE) void aFrozenBrokerIsNamed() throws Exception {
+pipeline.stack().kafkaProcess().freeze();
+try {
+assertThat(run(3, "status --wait=1h" + CONNECTOR).output()).containsPattern("Topics +FAILING");
+assertThat(json(3, "doctor" + CONNECTOR).findValuesAsText("code")).contains("KAFKA");
+} finally { pipeline.stack().kafkaProcess().thaw(); }
+}
+
+/** The wait is longer than the test's own timeout. */
     @Test
     void theRestIsReportedWhileConnectOrKafkaHangs() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
