@@ -1,15 +1,14 @@
 package io.outboxcdc.it;
 
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.TestMethodOrder;
-
-import org.junit.jupiter.api.Order;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -78,15 +77,19 @@ class HealthCommandsIT extends OperatedPipeline {
                 .doesNotContain("not delivering");
     }
 
-    @Test @Order(Integer.MAX_VALUE) void aFrozenBrokerIsNamed() throws Exception {
-pipeline.stack().kafkaProcess().freeze();
-try {
-assertThat(run(3, "status --wait=1h" + CONNECTOR).output()).containsPattern("Topics +FAILING");
-assertThat(json(3, "doctor" + CONNECTOR).findValuesAsText("code")).contains("KAFKA");
-} finally { pipeline.stack().kafkaProcess().thaw(); }
-}
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aFrozenBrokerIsNamed() throws Exception {
+        pipeline.stack().kafkaProcess().freeze();
+        try {
+            assertThat(run(3, "status --wait=1h" + CONNECTOR).output()).containsPattern("Topics +FAILING");
+            assertThat(json(3, "doctor" + CONNECTOR).findValuesAsText("code")).contains("KAFKA");
+        } finally {
+            pipeline.stack().kafkaProcess().thaw();
+        }
+    }
 
-/** The wait is longer than the test's own timeout. */
+    /** The wait is longer than the test's own timeout. */
     @Test
     void theRestIsReportedWhileConnectOrKafkaHangs() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {

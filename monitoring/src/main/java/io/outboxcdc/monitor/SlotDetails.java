@@ -114,8 +114,6 @@ final class SlotDetails {
         return String.join(" ", sentences);
     }
 
-    
-
     /** Of what neither the state nor the forecast speaks. */
     private static Optional<String> figure(Metric metric, double value, SlotState state) {
         return switch (metric) {

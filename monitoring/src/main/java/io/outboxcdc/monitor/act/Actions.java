@@ -12,7 +12,6 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.PendingReplay;
-import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.SlotFacts;
 import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.admin.internal.state.StoredOffset;
@@ -214,7 +213,7 @@ public final class Actions {
         ExpectedSlot expected = status.expected();
         boolean wasUsed = status.observation().memory().seen()
                 || status.observation().storedOffset().isPresent();
-        
+
         boolean reads = facts.slotOtherThan(expected.slot()).isEmpty()
                 && !plans.getOrDefault(connector.toString(), RestartPlan.NONE).readsElsewhere(facts.database());
         if (!wasUsed || !reads || !status.observation().isExpectedPrimary()) {

@@ -36,8 +36,6 @@ final class SilentTasks {
 
     /** One that has never read may be taking a snapshot; and a standby's copy of a slot has no reader. */
     private static boolean couldRead(Observation sample) {
-        return sample.memory().lastActive().isPresent()
-                && sample.connectReadsKafka()
-                && sample.isExpectedPrimary();
+        return sample.memory().lastActive().isPresent() && sample.connectReadsKafka() && sample.isExpectedPrimary();
     }
 }

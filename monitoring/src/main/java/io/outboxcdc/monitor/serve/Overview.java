@@ -7,7 +7,6 @@ import io.outboxcdc.admin.internal.metric.Measurement;
 import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.monitor.alert.Alert;
 
 import java.util.List;

@@ -12,7 +12,6 @@ import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Forecast;
 import io.outboxcdc.admin.internal.state.OutboxFacts;
-import io.outboxcdc.admin.internal.state.OutboxFacts.Partition;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.RelayFacts;
 import io.outboxcdc.admin.internal.state.ServerFacts;
@@ -78,8 +77,6 @@ final class StatusJson {
                 .ifPresent(partitions -> json.set("partitions", JSON.valueToTree(partitions)));
         return json;
     }
-
-    
 
     private static void connectors(ArrayNode list, ClusterStatus cluster) {
         for (String name : cluster.watched()) {
@@ -192,8 +189,6 @@ final class StatusJson {
                 .lastKnown(slot.expected())
                 .map(facts -> facts.outboxes().get(slot.expected().slot()));
     }
-
-    
 
     private static void points(ArrayNode list, List<Point> points) {
         points.forEach(point -> list.addArray().add(point.millis()).add(point.value()));

@@ -41,8 +41,8 @@ public final class Measurements {
     private final Extras extras;
     private final List<Measurement> all = new ArrayList<>();
 
-/** Of the slot, database, cluster or connector being measured. */
-private List<String> labels = List.of();
+    /** Of the slot, database, cluster or connector being measured. */
+    private List<String> labels = List.of();
 
     /** Values from outside the sample. {@code upkeep} is by database. */
     public record Extras(
@@ -69,9 +69,8 @@ private List<String> labels = List.of();
     }
 
     private void slot(SlotStatus status) {
-String name = status.expected().slot();
-        labels =
-                List.of(status.expected().database(), name);
+        String name = status.expected().slot();
+        labels = List.of(status.expected().database(), name);
         for (SlotState state : SlotState.values()) {
             add(
                     Metric.STATE,
@@ -88,16 +87,16 @@ String name = status.expected().slot();
         add(Metric.RETAINED_RATIO, ratio(measures.retainedBytes(), server));
         add(Metric.UNCONFIRMED_BYTES, measures.unconfirmedBytes());
         add(Metric.HELD_BEFORE_CONFIRM_BYTES, measures.heldBeforeConfirmBytes());
-        add(Metric.UNSENT_BYTES,
-                walsender(facts).map(Walsender::unsentBytes).orElse(0L));
+        add(Metric.UNSENT_BYTES, walsender(facts).map(Walsender::unsentBytes).orElse(0L));
         add(Metric.LAG_SECONDS, measures.lag().seconds());
         add(Metric.GROWTH_BYTES_PER_SECOND, measures.growth().orElse(0));
         add(Metric.SAFE_WAL_BYTES, safe(facts));
-        add(Metric.LOST_ETA_SECONDS,
-                measures.forecast().slotLostSeconds().orElse(INFINITE));
-        add(Metric.ETA_SECONDS,
+        add(Metric.LOST_ETA_SECONDS, measures.forecast().slotLostSeconds().orElse(INFINITE));
+        add(
+                Metric.ETA_SECONDS,
                 measures.forecast().first().map(Forecast.Event::seconds).orElse(INFINITE));
-        add(Metric.REPLY_AGE_SECONDS,
+        add(
+                Metric.REPLY_AGE_SECONDS,
                 walsender(facts)
                         .map(Walsender::replyAgeSeconds)
                         .orElse(OptionalDouble.empty())
@@ -105,46 +104,52 @@ String name = status.expected().slot();
         add(Metric.STANDSTILL_SECONDS, standstill(status));
         add(Metric.OFFSET_GAP_BYTES, measures.offsetGapBytes());
         add(Metric.OFFSET_AHEAD_BYTES, measures.offsetAheadBytes());
-        add(Metric.SKIPPED_BYTES,
+        add(
+                Metric.SKIPPED_BYTES,
                 sample.mismatch().skipped().map(Skipped::bytes).orElse(0L));
-        add(Metric.OWES_EVENTS,
-                flag(server.map(known ->
-                                known.registered().get(name))
+        add(
+                Metric.OWES_EVENTS,
+                flag(server.map(known -> known.registered().get(name))
                         .filter(SlotRegistration::replayPending)
                         .isPresent()));
         add(Metric.SERVER_CHANGED, flag(sample.serverChange().isPresent()));
-        add(Metric.PUBLICATION_INTACT,
+        add(
+                Metric.PUBLICATION_INTACT,
                 // Independent of the state, which shows only the worst fault.
                 flag(sample.memory().publicationMadeAnew().isEmpty()
-                        && server.map(known -> known.publications()
-                                        .get(name))
+                        && server.map(known -> known.publications().get(name))
                                 .map(found -> found.problem().isEmpty())
                                 .orElse(true)));
-        add(Metric.CATALOG_XMIN_AGE_TRANSACTIONS,
+        add(
+                Metric.CATALOG_XMIN_AGE_TRANSACTIONS,
                 facts.filter(found -> !found.isLost())
                         .map(SlotFacts::catalogXminAge)
                         .orElse(0L));
         add(Metric.SPILLED_RECENTLY_BYTES, measures.spilledRecently());
-        add(Metric.SPILL_ON_DISK_BYTES,
+        add(
+                Metric.SPILL_ON_DISK_BYTES,
                 facts.flatMap(SlotFacts::decoding)
                         .map(Decoding::spilledOnDisk)
                         .orElse(OptionalLong.empty())
                         .orElse(0));
-        add(Metric.FAILOVER_READY,
+        add(
+                Metric.FAILOVER_READY,
                 flag(server.map(known -> Failover.problems(status.expected(), facts, known)
                                 .isEmpty())
                         .orElse(true)));
         add(Metric.READER_MISSING, flag(sample.mismatch().readerMissing()));
         kafka(status);
-        Optional<OutboxFacts> outbox =
-                server.map(known -> known.outboxes().get(name));
+        Optional<OutboxFacts> outbox = server.map(known -> known.outboxes().get(name));
         add(Metric.OUTBOX_ROWS, outbox.map(OutboxFacts::estimatedRows).orElse(0L));
         add(Metric.OUTBOX_BYTES, outbox.map(OutboxFacts::bytes).orElse(0L));
-        add(Metric.OUTBOX_PARTITIONS,
+        add(
+                Metric.OUTBOX_PARTITIONS,
                 outbox.map(found -> found.partitions().size()).orElse(0));
-        add(Metric.OUTBOX_PARTITIONS_AHEAD_SECONDS,
+        add(
+                Metric.OUTBOX_PARTITIONS_AHEAD_SECONDS,
                 outbox.map(found -> found.aheadSeconds().orElse(INFINITE)).orElse(INFINITE));
-        add(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO,
+        add(
+                Metric.OUTBOX_PARTITIONS_AHEAD_RATIO,
                 outbox.map(found -> found.aheadRatio().orElse(INFINITE)).orElse(INFINITE));
     }
 
@@ -170,9 +175,11 @@ String name = status.expected().slot();
                 .orElse(0L);
         add(Metric.WAL_HELD_BY_OTHERS_BYTES, heldByOthers);
         add(Metric.WAL_HELD_BY_OTHERS_RATIO, ratio(heldByOthers, known));
-        add(Metric.ARCHIVE_READY_SEGMENTS,
+        add(
+                Metric.ARCHIVE_READY_SEGMENTS,
                 known.map(facts -> facts.wal().readyToArchive()).orElse(0L));
-        add(Metric.ARCHIVER_FAILING,
+        add(
+                Metric.ARCHIVER_FAILING,
                 flag(known.map(facts -> facts.wal().archiverFailing()).orElse(false)));
         OptionalLong free = known.map(facts -> facts.wal().diskFree()).orElse(OptionalLong.empty());
         add(Metric.DISK_KNOWN, flag(free.isPresent()));
@@ -189,20 +196,17 @@ String name = status.expected().slot();
         Optional<RelayFacts> facts = relay.value();
         add(Metric.RELAY_BACKLOG_KNOWN, flag(facts.isPresent()));
         add(Metric.RELAY_WAITING_EVENTS, facts.map(RelayFacts::waiting).orElse(0L));
-        add(Metric.RELAY_OLDEST_EVENT_SECONDS,
+        add(
+                Metric.RELAY_OLDEST_EVENT_SECONDS,
                 facts.map(RelayFacts::oldestSeconds).orElse(0.0));
         add(Metric.RELAY_INSTANCES, facts.map(RelayFacts::instances).orElse(0));
     }
 
     private void cluster(ClusterStatus status) {
-labels = List.of(status.name());
-        add(
-                Metric.CONNECT_UP,
-                flag(status.reading().value().isPresent()));
+        labels = List.of(status.name());
+        add(Metric.CONNECT_UP, flag(status.reading().value().isPresent()));
         status.kafka()
-                .ifPresent(kafka -> add(
-                        Metric.KAFKA_UP,
-                        flag(kafka.value().isPresent())));
+                .ifPresent(kafka -> add(Metric.KAFKA_UP, flag(kafka.value().isPresent())));
         for (GroupLag lag : status.lags()) {
             add(Metric.CONSUMER_LAG_RECORDS, List.of(status.name(), lag.group(), lag.topic()), lag.records());
         }
@@ -210,11 +214,14 @@ labels = List.of(status.name());
             labels = List.of(status.name(), name);
             Optional<ConnectorFacts> connector =
                     Optional.ofNullable(status.lastKnown().get(name));
-            add(Metric.CONNECTOR_RUNNING,
+            add(
+                    Metric.CONNECTOR_RUNNING,
                     flag(connector.map(found -> found.state().equals("RUNNING")).orElse(false)));
-            add(Metric.CONNECTOR_FAILED_TASKS,
+            add(
+                    Metric.CONNECTOR_FAILED_TASKS,
                     connector.map(found -> found.failedTasks().size()).orElse(0));
-            add(Metric.CONNECTOR_RUNNING_TASKS,
+            add(
+                    Metric.CONNECTOR_RUNNING_TASKS,
                     connector
                             .map(found -> found.tasks().stream()
                                     .filter(task -> task.state().equals("RUNNING"))
@@ -222,7 +229,8 @@ labels = List.of(status.name());
                             .orElse(0L));
             String key = status.name() + "/" + name;
             add(Metric.CONNECTOR_RESTARTS, extras.actions().restarts().getOrDefault(key, 0L));
-            add(Metric.CONNECTOR_RESTARTS_RECENTLY,
+            add(
+                    Metric.CONNECTOR_RESTARTS_RECENTLY,
                     extras.actions().restartsRecently().getOrDefault(key, 0L));
         }
     }
@@ -274,7 +282,11 @@ labels = List.of(status.name());
         return on ? 1 : 0;
     }
 
-    private void add(Metric metric, Number value) { add(metric, labels, value); }
+    private void add(Metric metric, Number value) {
+        add(metric, labels, value);
+    }
 
-private void add(Metric metric, List<String> series, Number value) { all.add(new Measurement(metric, series, value.doubleValue())); }
+    private void add(Metric metric, List<String> series, Number value) {
+        all.add(new Measurement(metric, series, value.doubleValue()));
+    }
 }

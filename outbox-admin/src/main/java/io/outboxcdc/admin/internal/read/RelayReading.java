@@ -1,8 +1,7 @@
 package io.outboxcdc.admin.internal.read;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-
 import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.RelayFacts;
 import io.outboxcdc.sql.TableName;
@@ -53,7 +52,9 @@ final class RelayReading {
     }
 
     private static RelayFacts read(Queries queries, TableName table) throws SQLException {
-        int shards = (int) Sql.number(queries.connection(), "SELECT count(*) FROM " + table.related("shard").sql());
+        int shards = (int) Sql.number(
+                queries.connection(),
+                "SELECT count(*) FROM " + table.related("shard").sql());
         Queries.RowMapper<RelayFacts> mapper = row -> new RelayFacts(
                 row.getLong("waiting"),
                 Math.max(0, row.getDouble("oldest")),

@@ -160,10 +160,12 @@ final class ServerReading {
 
     private Wal wal() throws SQLException {
         Queries.RowMapper<Wal> mapper = row -> {
-long bytes = row.getLong("bytes");
-WalVolume volume = WalVolume.of(target, bytes);
-return new Wal(bytes, row.getLong("ready"), row.getBoolean("archiver_failing"), volume.free(), volume.total()); };
-return queries.list(ServerSql.wal(capabilities), mapper).get(0);
+            long bytes = row.getLong("bytes");
+            WalVolume volume = WalVolume.of(target, bytes);
+            return new Wal(
+                    bytes, row.getLong("ready"), row.getBoolean("archiver_failing"), volume.free(), volume.total());
+        };
+        return queries.list(ServerSql.wal(capabilities), mapper).get(0);
     }
 
     private List<OpenWriter> writers() throws SQLException {

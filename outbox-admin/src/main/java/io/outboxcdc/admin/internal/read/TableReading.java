@@ -1,9 +1,8 @@
 package io.outboxcdc.admin.internal.read;
 
-import io.outboxcdc.admin.internal.state.InsertCount;
-
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.state.InsertCount;
 import io.outboxcdc.admin.internal.state.OutboxFacts;
 import io.outboxcdc.admin.internal.state.OutboxFacts.Partition;
 import io.outboxcdc.admin.model.TableId;
@@ -46,20 +45,24 @@ final class TableReading {
                 first.partitions(),
                 first.aheadSeconds(),
                 first.makeAheadSeconds(),
-                all.stream().flatMap(facts -> facts.inserts().stream()).reduce((one, other) -> new InsertCount(one.rows() + other.rows(), other.millis())));
+                all.stream()
+                        .flatMap(facts -> facts.inserts().stream())
+                        .reduce((one, other) -> new InsertCount(one.rows() + other.rows(), other.millis())));
     }
 
     private OutboxFacts read(TableName name) throws SQLException {
         String table = name.sql();
         long rows = 0;
-        long bytes = 0; long inserted = 0;
+        long bytes = 0;
+        long inserted = 0;
         List<Partition> partitions = new ArrayList<>();
         try (PreparedStatement query = connection.prepareStatement(ServerSql.OUTBOX)) {
             query.setString(1, table);
             query.setString(2, table);
             try (ResultSet row = query.executeQuery()) {
                 while (row.next()) {
-                    rows += row.getLong("rows"); inserted += row.getLong("inserted");
+                    rows += row.getLong("rows");
+                    inserted += row.getLong("inserted");
                     bytes += row.getLong("bytes");
                     String bounds = row.getString("bounds");
                     if (bounds != null) {
@@ -74,7 +77,8 @@ final class TableReading {
                 bytes,
                 partitions,
                 ahead,
-                ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(name), Optional.of(new InsertCount(inserted, System.currentTimeMillis())));
+                ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(name),
+                Optional.of(new InsertCount(inserted, System.currentTimeMillis())));
     }
 
     private OptionalDouble ahead(String table) throws SQLException {

@@ -107,8 +107,6 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
                 .map(offset -> new Skipped(slot.get(), offset, sample.now(), Optional.of(true)));
     }
 
-    
-
     static boolean isStopped(Observation sample) {
         return sample.connectorFacts()
                 .filter(connector -> connector.state().equals("STOPPED"))

@@ -130,9 +130,12 @@ public record Observation(
     }
 
     /** A standby may merely lag, and an unexpected server may be the wrong one. */
-public boolean isExpectedPrimary() { return serverChange.isEmpty() && !server.value().map(ServerFacts::inRecovery).orElse(true); }
+    public boolean isExpectedPrimary() {
+        return serverChange.isEmpty()
+                && !server.value().map(ServerFacts::inRecovery).orElse(true);
+    }
 
-/** Empty unless both the database and the connector were read. */
+    /** Empty unless both the database and the connector were read. */
     Optional<OffsetCheck> offsetCheck() {
         return server.value()
                 .flatMap(facts -> connectorFacts()
