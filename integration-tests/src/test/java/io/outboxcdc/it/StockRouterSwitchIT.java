@@ -123,7 +123,7 @@ class StockRouterSwitchIT {
     }
 
     private static boolean hasReadFromTheLastCommit(SharedPipeline pipeline) throws IOException {
-        return Files.readString(pipeline.stack().connectProcess().log()).contains("Reading from the last commit");
+        return Files.readString(pipeline.stack().connectProcess().log()).contains("Reading slot ");
     }
 
     private static boolean ours(WorkerMetrics metrics) throws Exception {

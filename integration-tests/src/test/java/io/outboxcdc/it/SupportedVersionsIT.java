@@ -90,7 +90,7 @@ class SupportedVersionsIT {
 
         assertDeliveredOnce();
         assertThat(Files.readString(log).substring(logged))
-                .contains("Reading from the last commit")
+                .contains("Reading slot ")
                 .doesNotContain("Cannot access the task", "Cannot read topic settings", "Cannot tune");
     }
 
