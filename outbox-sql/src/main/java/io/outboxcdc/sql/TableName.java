@@ -83,12 +83,20 @@ public record TableName(String schema, String table) {
      * Adapts SQL that was written for {@code public.outbox} to this outbox. Replaces {@code public.outbox} and {@code
      * public.outbox_*}, as identifiers or at the start of a string literal, the format {@code 'public.%I'}, and the advisory
      * lock key {@code 'outbox upkeep'}.
+     *
+     * @deprecated Also replaces matching text in values and column names. Build statements with {@link #sql}.
      */
+    @Deprecated(since = "0.3.0")
     public String rewriteOutbox(String sql) {
         return replaceStandardNames(sql, false);
     }
 
-    /** Like {@link #rewriteOutbox}, for {@code public.inbox} and {@code public.inbox_*}. */
+    /**
+     * Like {@link #rewriteOutbox}, for {@code public.inbox} and {@code public.inbox_*}.
+     *
+     * @deprecated Also replaces matching text in values and column names. Build statements with {@link #sql}.
+     */
+    @Deprecated(since = "0.3.0")
     public String rewriteInbox(String sql) {
         return replaceStandardNames(sql, true);
     }
