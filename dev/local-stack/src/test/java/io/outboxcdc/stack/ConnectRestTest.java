@@ -166,7 +166,7 @@ class ConnectRestTest {
 
     @Test
     void encodesNames() {
-        answers.add(new Answer(404, ""));
+        answers.add(new Answer(404, "{\"message\": \"No status found\"}"));
 
         assertThat(rest.status("a b/c")).isEmpty();
         assertThat(requests).containsExactly("GET /connectors/a%20b%2Fc/status");
