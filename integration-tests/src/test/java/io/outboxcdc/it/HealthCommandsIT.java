@@ -92,7 +92,7 @@ class HealthCommandsIT extends OperatedPipeline {
     /** The wait is longer than the test's own timeout. */
     @Test
     void theRestIsReportedWhileConnectOrKafkaHangs() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String connect = CONNECTOR + " --connect-url=127.0.0.1:" + silent.getLocalPort();
             String kafka = " --bootstrap-servers=127.0.0.1:" + silent.getLocalPort();
 
