@@ -3,17 +3,31 @@ package io.outboxcdc.it;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
 import java.util.List;
 import java.util.stream.Stream;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: a module that can no longer be used without the ones above it. */
@@ -31,13 +45,30 @@ class ModuleArrowsTest {
                             "monitoring",
                             "polling-relay",
                             "dev/benchmarks",
+                            "outbox-operations",
+                            "outbox-spring-boot-starter",
+                            "outbox-spring-boot-test",
+                            "dev/local-broker",
+                            "dev/cli",
                             "cli")
                     .map(module -> HOME.resolve(module).resolve("target/classes"))
                     .toList());
 
     @Test
     void everyModuleIsLookedAt() {
-        for (String module : List.of("router", "client", "service", "stack", "monitor", "relay", "bench", "cli")) {
+        for (String module : List.of(
+                "router",
+                "client",
+                "service",
+                "stack",
+                "monitor",
+                "relay",
+                "bench",
+                "cli",
+                "admin",
+                "sql",
+                "operations",
+                "devcli")) {
             assertThat(OURS.stream().filter(type -> type.getPackageName().startsWith("io.outboxcdc." + module)))
                     .as(module)
                     .isNotEmpty();
@@ -167,7 +198,7 @@ class ModuleArrowsTest {
     void nothingBelowKnowsTheCommandLine() {
         ArchRule rule = noClasses()
                 .that()
-                .resideOutsideOfPackage("io.outboxcdc.cli..")
+                .resideOutsideOfPackages("io.outboxcdc.cli..", "io.outboxcdc.devcli..")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.outboxcdc.cli..", "picocli.."));
 
@@ -175,10 +206,10 @@ class ModuleArrowsTest {
     }
 
     @Test
-    void onlyTheCommandLineKnowsTheBenchmarks() {
+    void onlyTheDevelopmentCommandsKnowTheBenchmarks() {
         ArchRule rule = noClasses()
                 .that()
-                .resideOutsideOfPackages("io.outboxcdc.cli..", "io.outboxcdc.bench..")
+                .resideOutsideOfPackages("io.outboxcdc.devcli..", "io.outboxcdc.bench..")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.outboxcdc.bench..", "org.openjdk.jmh.."));
 
@@ -293,5 +324,46 @@ class ModuleArrowsTest {
                 .because("the worker loads them from its plugin path, as it does for users");
 
         rule.check(OURS);
+    }
+
+    @Test
+    void packagesFormNoCycle() {
+        slices().matching("io.outboxcdc.(**)").should().beFreeOfCycles().check(OURS);
+    }
+
+    @Test
+    void productionCommandsNeedNeitherTheLocalStackNorTheMonitor() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.outboxcdc.cli..", "io.outboxcdc.operations..")
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage("io.outboxcdc.stack..", "io.outboxcdc.monitor..", "io.outboxcdc.devcli.."))
+                .check(OURS);
+    }
+
+    @Test
+    void commandPackagesDoNotImportEachOther() {
+        slices().matching("io.outboxcdc.cli.(*)..")
+                .should()
+                .notDependOnEachOther()
+                .ignoreDependency(alwaysTrue(), resideInAnyPackage("..cli.arguments", "..cli.console", "..cli.report"))
+                .because("shared logic belongs in outbox-operations")
+                .check(OURS);
+    }
+
+    @Test
+    void commandsRunNoSqlAndConsumeNoTopic() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.outboxcdc.cli..")
+                .should()
+                .dependOnClassesThat(assignableTo(Statement.class)
+                        .or(assignableTo(Consumer.class))
+                        .or(belongToAnyOf(ResultSet.class, Sql.class, Queries.class)))
+                .orShould()
+                .callMethodWhere(target(owner(assignableTo(Connection.class))).and(not(target(name("close")))))
+                .because("commands only parse, prompt and print")
+                .check(OURS);
     }
 }

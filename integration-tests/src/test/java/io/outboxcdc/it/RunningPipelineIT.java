@@ -4,7 +4,7 @@ import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.devcli.demo.CommitClock;
 import io.outboxcdc.devcli.demo.DemoSchema;
 import io.outboxcdc.devcli.demo.OrderWriters;
-import io.outboxcdc.devcli.demo.Outages;
+import io.outboxcdc.devcli.demo.OutagePolicy;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackProcess;
@@ -148,7 +148,7 @@ class RunningPipelineIT {
         long before = rows();
         Ledger ledger = new Ledger();
         AtomicBoolean failed = new AtomicBoolean();
-        Outages holdingTheFirstToFail = new Outages(SOON, sentence -> {
+        OutagePolicy holdingTheFirstToFail = new OutagePolicy(SOON, sentence -> {
             boolean first = failed.compareAndSet(false, true);
             while (first && !Thread.currentThread().isInterrupted()) {
                 LockSupport.park();

@@ -3,7 +3,7 @@ package io.outboxcdc.operations;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/** A line every few seconds, so that nobody waits before a silent screen; a short run shows none. */
+/** Prints progress at most every two seconds, so a short run prints none. */
 public final class ProgressLog {
 
     private static final long EVERY_NANOS = 2_000_000_000L;
@@ -11,7 +11,6 @@ public final class ProgressLog {
     private final PrintWriter err;
     private long shownAt = System.nanoTime();
 
-    /** Shows on this stream. */
     public ProgressLog(PrintWriter err) {
         this.err = err;
     }
@@ -25,7 +24,7 @@ public final class ProgressLog {
     }
 
     public void count(String what, long done) {
-        // Asking for the time would cost more than reading a row.
+        // Reading the clock costs more than reading a row.
         if (done % 1_000 == 0) {
             say(String.format(Locale.ROOT, "%,d %s", done, what));
         }

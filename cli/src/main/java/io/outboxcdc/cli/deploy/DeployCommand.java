@@ -107,7 +107,7 @@ public final class DeployCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         List<DeploymentRequest> all = Stream.concat(Stream.of(firstFile), moreFiles.stream())
-                .map(this::wanted)
+                .map(this::request)
                 .toList();
         if (all.stream().map(DeploymentRequest::name).distinct().count() < all.size()) {
             throw UsageError.of(
@@ -115,28 +115,28 @@ public final class DeployCommand implements Callable<Integer> {
         }
         failover.validate(all.get(0).database());
         if (dryRun && !connect.isGiven()) {
-            all.forEach(wanted -> tell(
-                    wanted,
-                    Deployment.reviewAlone(wanted),
+            all.forEach(request -> report(
+                    request,
+                    Deployment.checkOffline(request),
                     "only the file was checked; pass --connect-url to check the worker too"));
             return 0;
         }
-        awaitParts(all.get(0).database());
+        awaitServers(all.get(0).database());
         if (all.size() > 1) {
-            for (DeploymentRequest wanted : all) {
-                Plan review = deployment(wanted).plan();
-                if (!isKept(review)) {
-                    refuse(wanted, problems(review));
+            for (DeploymentRequest request : all) {
+                Plan plan = deployment(request).plan();
+                if (!isKept(plan)) {
+                    refuse(request, problems(plan));
                 }
             }
         }
-        for (DeploymentRequest wanted : all) {
-            deploy(wanted, deployment(wanted));
+        for (DeploymentRequest request : all) {
+            deploy(request, deployment(request));
         }
         return 0;
     }
 
-    private DeploymentRequest wanted(Path file) {
+    private DeploymentRequest request(Path file) {
         ConnectorFile read = read(file);
         return new DeploymentRequest(
                 Optional.ofNullable(connector).or(read::name).orElse("outbox"),
@@ -146,82 +146,82 @@ public final class DeployCommand implements Callable<Integer> {
                 accepted);
     }
 
-    private Deployment deployment(DeploymentRequest wanted) {
-        return new Deployment(connect.client(), connect.reader(wanted.name()), wanted);
+    private Deployment deployment(DeploymentRequest request) {
+        return new Deployment(connect.client(), connect.reader(request.name()), request);
     }
 
-    private boolean isKept(Plan review) {
-        return keepExisting && review.existing().isPresent() && !review.mayBeHalfDeployed();
+    private boolean isKept(Plan plan) {
+        return keepExisting && plan.existing().isPresent() && !plan.mayBeHalfDeployed();
     }
 
     /** Shards are deployed one after the other, so a missing one is only a note. */
-    private static List<Finding> problems(Plan review) {
-        return review.problems().stream()
+    private static List<Finding> problems(Plan plan) {
+        return plan.problems().stream()
                 .map(found -> found.code().equals(Checks.SHARD_WITHOUT_CONNECTOR) ? found.accepted() : found)
                 .toList();
     }
 
-    private void deploy(DeploymentRequest wanted, Deployment deployment) throws InterruptedException {
+    private void deploy(DeploymentRequest request, Deployment deployment) throws InterruptedException {
         PrintWriter out = command.commandLine().getOut();
-        Plan review = deployment.plan();
-        if (review.complete()) {
-            out.println("connector " + wanted.name() + " at " + connect.url() + " "
-                    + review.existing()
+        Plan plan = deployment.plan();
+        if (plan.complete()) {
+            out.println("connector " + request.name() + " at " + connect.url() + " "
+                    + plan.existing()
                             .map(found -> "is " + found.state()
                                     + (found.failedTasks().isEmpty() ? "" : ", and its task has FAILED"))
                             .orElse("is new"));
         }
-        List<Finding> problems = new ArrayList<>(problems(review));
-        problems.addAll(
-                wanted.applyAccepted(failover.findings(wanted.database(), Pipeline.of(wanted.settings()), problems)));
+        List<Finding> problems = new ArrayList<>(problems(plan));
+        problems.addAll(request.applyAccepted(
+                failover.findings(request.database(), Pipeline.of(request.settings()), problems)));
         // Every setting of a new connector is a change, and the list would bury a refusal or the other connectors.
-        if (review.existing().isPresent()
+        if (plan.existing().isPresent()
                 || (moreFiles.isEmpty() && problems.stream().noneMatch(Finding::blocksDeployment))) {
-            review.changes().forEach(change -> out.println("  " + change));
+            plan.changes().forEach(change -> out.println("  " + change));
         }
-        if (isKept(review)) {
-            out.println("Connector " + wanted.name() + " is unchanged."
-                    + (review.changes().isEmpty()
+        if (isKept(plan)) {
+            out.println("Connector " + request.name() + " is unchanged."
+                    + (plan.changes().isEmpty()
                             ? ""
                             : " The file differs, as shown; without --keep-existing it is deployed."));
             return;
         }
-        tell(wanted, problems, notLookedAt(wanted));
-        boolean unchanged = review.changes().isEmpty()
-                && review.existing().map(deployment::isStreaming).orElse(false);
+        report(request, problems, skippedChecks(request));
+        boolean unchanged = plan.changes().isEmpty()
+                && plan.existing().map(deployment::isStreaming).orElse(false);
         if (unchanged) {
-            out.println("No change: connector " + wanted.name() + " has these settings.");
+            out.println("No change: connector " + request.name() + " has these settings.");
         }
         if (dryRun) {
             out.println("Nothing was done.");
             return;
         }
         if (!unchanged) {
-            tell(wanted, deployment.apply(review), "");
+            report(request, deployment.apply(plan), "");
         }
-        List<Finding> unseen = deployment.awaitProgress(review, line -> {
+        List<Finding> unseen = deployment.awaitProgress(plan, line -> {
             out.println(line);
             out.flush();
         });
         if (unseen.stream().anyMatch(Finding::blocksDeployment)) {
             throw new CommandFailure(unseen.get(0).toString());
         }
-        tell(wanted, unseen, "");
-        out.println("Connector " + wanted.name() + (unseen.isEmpty() ? " delivers." : " runs."));
+        report(request, unseen, "");
+        out.println("Connector " + request.name() + (unseen.isEmpty() ? " delivers." : " runs."));
     }
 
-    private static String notLookedAt(DeploymentRequest wanted) {
+    private static String skippedChecks(DeploymentRequest request) {
         List<String> missing = new ArrayList<>();
-        if (wanted.database().isEmpty()) {
+        if (request.database().isEmpty()) {
             missing.add("slot, publication and stored offset (--jdbc-url)");
         }
-        if (wanted.kafka().isEmpty()) {
+        if (request.kafka().isEmpty()) {
             missing.add("existing topics (--bootstrap-servers)");
         }
         return missing.isEmpty() ? "" : "not checked: " + String.join(", ", missing);
     }
 
-    private void tell(DeploymentRequest wanted, List<Finding> problems, String limits) {
+    private void report(DeploymentRequest request, List<Finding> problems, String limits) {
         PrintWriter out = command.commandLine().getOut();
         problems.stream()
                 .filter(problem -> !problem.blocksDeployment())
@@ -230,7 +230,7 @@ public final class DeployCommand implements Callable<Integer> {
             out.println("  " + limits);
         }
         out.flush();
-        refuse(wanted, problems);
+        refuse(request, problems);
     }
 
     private ConnectorFile read(Path file) {
@@ -245,7 +245,7 @@ public final class DeployCommand implements Callable<Integer> {
         }
     }
 
-    private void awaitParts(Optional<DatabaseAddress> address) {
+    private void awaitServers(Optional<DatabaseAddress> address) {
 
         if (!wait.isZero()) {
             Poll.until(connect.client()::isReady, wait);
@@ -253,11 +253,11 @@ public final class DeployCommand implements Callable<Integer> {
         }
     }
 
-    private static void refuse(DeploymentRequest wanted, List<Finding> problems) {
+    private static void refuse(DeploymentRequest request, List<Finding> problems) {
         List<Finding> refusals =
                 problems.stream().filter(Finding::blocksDeployment).toList();
         if (!refusals.isEmpty()) {
-            throw new CommandFailure("connector " + wanted.name() + " is not deployed:\n"
+            throw new CommandFailure("connector " + request.name() + " is not deployed:\n"
                     + refusals.stream().map(problem -> "  " + problem).collect(Collectors.joining("\n")));
         }
     }

@@ -21,7 +21,7 @@ record RecoveryReport(CommandOutput output) {
     void plan(RecoveryTarget target, RecoveryPlanner.Planned planned) {
         RecoveryPlan plan = planned.plan();
         SlotReport report = new SlotReport(output.text(), target.slot());
-        report.found(target.address(), planned.situation());
+        report.found(target.address(), planned.context());
         if (!planned.facts().failure().isEmpty()) {
             output.say("  task       failed: " + planned.facts().failure());
         }
@@ -35,11 +35,11 @@ record RecoveryReport(CommandOutput output) {
         output.put("action", lowerCase(plan.action()));
         output.put("replayed", 0);
         plan.rehearsal().ifPresent(rehearsal -> {
-            report.sendsAgain(
+            report.replay(
                     rehearsal, Optional.of(planned.topics()), plan.options().maxWritePause());
             plan.losses().forEach(loss -> output.say("  Possible loss (needs --accept-loss): " + loss + "."));
             output.put("planned", rehearsal.events());
-            output.put("duplicates", rehearsal.repeats());
+            output.put("duplicates", rehearsal.duplicates());
             output.put("removed", rehearsal.removed().delivered());
             output.put("possibly_removed", rehearsal.removed().uncertain());
             output.put("possible_losses", plan.losses());
@@ -50,7 +50,8 @@ record RecoveryReport(CommandOutput output) {
     int verified(
             RecoveryTarget target, Optional<SlotReplay.Result> replay, VerifyResult result, VerifyReport findings) {
         boolean atLeastOnce = !target.scope().tables().pipeline().requiresExactlyOnce()
-                || replay.filter(each -> each.repeats() > 0 || each.advancedTo().isEmpty())
+                || replay.filter(each ->
+                                each.duplicates() > 0 || each.advancedTo().isEmpty())
                         .isPresent();
         findings.print(output.text(), result, atLeastOnce);
         return finish(replay, result.verdict(atLeastOnce), result.tally().count(Kind.LOST));

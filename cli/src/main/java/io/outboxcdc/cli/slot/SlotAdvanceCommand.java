@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** Gives up what a slot has not delivered, up to a position. */
+/** Advances a slot, skipping what it has not delivered up to a position. */
 @Command(
         name = "advance",
         description = {
@@ -42,12 +42,12 @@ final class SlotAdvanceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return arguments.run(this::deed);
+        return arguments.run(this::operation);
     }
 
-    private SlotOperation deed(SlotContext situation) {
+    private SlotOperation operation(SlotContext context) {
         if (END.equals(to)) {
-            return new SlotOperation.Advance(situation.server().end());
+            return new SlotOperation.Advance(context.server().end());
         }
         if (to != null) {
             if (!to.matches("[0-9A-Fa-f]{1,7}/[0-9A-Fa-f]{1,8}")) {
@@ -57,16 +57,15 @@ final class SlotAdvanceCommand implements Callable<Integer> {
             return new SlotOperation.Advance(Lsn.parse(to));
         }
         return new SlotOperation.Advance(
-                situation
-                        .delivered()
+                context.delivered()
                         .orElseThrow(
                                 () -> new CommandFailure(
                                         "Kafka Connect has stored no offset for this slot, so no position is known to be safe. Pass one: --to LSN")));
     }
 
-    /** The options that this deed needs beside those of all. */
-    static List<String> options(SlotOperation deed) {
-        return deed instanceof SlotOperation.Advance advance
+    /** The options that repeat this operation. */
+    static List<String> options(SlotOperation operation) {
+        return operation instanceof SlotOperation.Advance advance
                 ? List.of("--to", advance.to().toString())
                 : List.of();
     }

@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What every command about a slot asks for, and the one way in which all of them go: look, say, refuse or do. */
+/** The options and the confirmation flow that advance, drop and recreate share. */
 final class SlotArguments {
 
     @Spec(Spec.Target.MIXEE)
@@ -71,33 +71,27 @@ final class SlotArguments {
 
     /** Prepares to read the topics of these tables. */
     interface Kafka {
-        PublishedIds arrivals(OutboxTables tables, Connection connection) throws SQLException;
+        PublishedIds publishedIds(OutboxTables tables, Connection connection) throws SQLException;
     }
 
-    /** For a deed that sends nothing again. */
-    int run(Function<SlotContext, SlotOperation> wanted) throws InterruptedException {
-        return run(wanted, Optional.empty(), Duration.ZERO);
+    /** For an operation without a replay. */
+    int run(Function<SlotContext, SlotOperation> request) throws InterruptedException {
+        return run(request, Optional.empty(), Duration.ZERO);
     }
 
-    /**
-     * Looks, says what would be lost, and does it when that is confirmed and nothing speaks against it.
-     *
-     * @param wanted what is asked for, from what was found
-     * @param arrivals what need not be sent again; empty where Kafka is not asked
-     * @return the exit code
-     */
-    int run(Function<SlotContext, SlotOperation> wanted, Optional<Kafka> arrivals, Duration maxWritePause)
+    /** Prints the plan, applies it if confirmed, and returns the exit code. */
+    int run(Function<SlotContext, SlotOperation> request, Optional<Kafka> publishedIds, Duration maxWritePause)
             throws InterruptedException {
         checkConfirmation();
         DatabaseAddress address = database.address();
-        Optional<SlotContext.Reader> reader = reader();
+        Optional<SlotContext.Connector> reader = reader();
         OutboxTables tables = new OutboxTables(
                 reader.map(each -> connector.get().pipeline())
                         .filter(pipeline -> !pipeline.routers().isEmpty()),
                 tableNames);
         try (Connection connection = address.connect()) {
             SlotChange change = new SlotChange(connection, address, slot, tables, this::reader);
-            SlotChange.Plan plan = change.plan(reader, wanted);
+            SlotChange.Plan plan = change.plan(reader, request);
             SlotReport report = new SlotReport(command.commandLine().getOut(), slot);
             report.found(address, plan.found());
             report.cost(plan.operation(), plan.found(), plan.loss());
@@ -105,13 +99,13 @@ final class SlotArguments {
             requireConsent(plan.found(), plan.loss());
             Optional<SlotChange.PlannedReplay> replay = Optional.empty();
             if (plan.operation() instanceof SlotOperation.Recreate recreate
-                    && recreate.sendAgainSince().isPresent()) {
-                Optional<PublishedIds> published = arrivals.isEmpty()
+                    && recreate.replaySince().isPresent()) {
+                Optional<PublishedIds> published = publishedIds.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(arrivals.get().arrivals(tables, connection));
+                        : Optional.of(publishedIds.get().publishedIds(tables, connection));
                 replay = Optional.of(
-                        change.planReplay(plan, recreate.sendAgainSince().get(), published, maxWritePause));
-                report.sendsAgain(replay.get().rehearsal(), replay.get().topics(), maxWritePause);
+                        change.planReplay(plan, recreate.replaySince().get(), published, maxWritePause));
+                report.replay(replay.get().rehearsal(), replay.get().topics(), maxWritePause);
                 tables.connector()
                         .filter(Pipeline::takesSnapshot)
                         .ifPresent(pipeline -> report.warn(SlotPreconditions.SNAPSHOT));
@@ -144,7 +138,7 @@ final class SlotArguments {
         }
     }
 
-    private Optional<SlotContext.Reader> reader() {
+    private Optional<SlotContext.Connector> reader() {
         if (withoutConnector
                 ? command.commandLine().getParseResult().hasMatchedOption("--connect-url")
                 : !connector.isGiven()) {

@@ -2,7 +2,7 @@ package io.outboxcdc.cli.slot;
 
 import picocli.CommandLine.Command;
 
-/** What is done to a slot by a person only, one subcommand each. */
+/** Groups the slot commands. */
 @Command(
         name = "slot",
         description = {

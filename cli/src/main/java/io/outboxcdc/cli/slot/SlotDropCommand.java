@@ -20,6 +20,6 @@ final class SlotDropCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return arguments.run(situation -> new SlotOperation.Drop());
+        return arguments.run(context -> new SlotOperation.Drop());
     }
 }

@@ -20,7 +20,7 @@ import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
-/** Makes a slot anew. */
+/** Recreates a slot. */
 @Command(
         name = "recreate",
         description = {
@@ -39,7 +39,7 @@ final class SlotRecreateCommand implements Callable<Integer> {
                     "Replay the events written since this time, in order: 2026-11-30T12:00:00Z, or 2h for two hours ago. Use the time"
                             + " of the last delivered event minus your longest transaction. With --bootstrap-servers, events that Kafka"
                             + " already has are skipped.")
-    private @Nullable String sendAgainSince;
+    private @Nullable String replaySince;
 
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
@@ -55,18 +55,18 @@ final class SlotRecreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        SlotOperation deed =
-                new SlotOperation.Recreate(Optional.ofNullable(sendAgainSince).map(this::time));
-        return arguments.run(situation -> deed, arrivals(), writePause.limit());
+        SlotOperation operation =
+                new SlotOperation.Recreate(Optional.ofNullable(replaySince).map(this::time));
+        return arguments.run(context -> operation, publishedIds(), writePause.limit());
     }
 
-    private Optional<SlotArguments.Kafka> arrivals() {
-        if (sendAgainSince == null
+    private Optional<SlotArguments.Kafka> publishedIds() {
+        if (replaySince == null
                 && Stream.of("--bootstrap-servers", "--kafka-config")
                         .anyMatch(command.commandLine().getParseResult()::hasMatchedOption)) {
             throw UsageError.of(command, "The Kafka options apply only with --replay-since.");
         }
-        if (sendAgainSince == null || !kafka.areGiven()) {
+        if (replaySince == null || !kafka.areGiven()) {
             return Optional.empty();
         }
         Properties client = kafka.client();

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
@@ -8,7 +9,6 @@ import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.SlotContext;
-import io.outboxcdc.operations.slot.SlotContext.Slot;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotReplay;
 
@@ -19,13 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a command about a slot says. */
+/** The text output of the slot commands. */
 final class SlotReport {
 
     private static final String ALL_OF_THEM =
             ", including those that Kafka has. Deduplicate on the id header, or pass --bootstrap-servers to skip them.";
 
-    private static final int MOST_REFUSALS = 20;
+    private static final int MAX_REFUSALS = 20;
 
     private final PrintWriter out;
     private final String name;
@@ -35,16 +35,12 @@ final class SlotReport {
         this.name = name;
     }
 
-    /** What is there. */
-    void found(DatabaseAddress address, SlotContext situation) {
-        line("slot " + name + " in " + address + ", server "
-                + situation.server().identifier());
-        situation
-                .slot()
+    void found(DatabaseAddress address, SlotContext context) {
+        line("slot " + name + " in " + address + ", server " + context.server().identifier());
+        context.slot()
                 .ifPresent(slot ->
-                        line("  slot       " + slot(slot, situation.server().end())));
-        situation
-                .reader()
+                        line("  slot       " + slot(slot, context.server().end())));
+        context.connector()
                 .ifPresent(reader -> line("  connector  " + reader.name() + " is " + reader.state() + ", "
                         + reader.offset()
                                 .flatMap(StoredOffset::farthest)
@@ -53,18 +49,19 @@ final class SlotReport {
         out.flush();
     }
 
-    private static String slot(Slot slot, Lsn end) {
+    private static String slot(ReplicationSlot slot, Lsn end) {
         if (slot.lost()) {
             return "is lost";
         }
-        return "has confirmed " + slot.confirmed().map(Lsn::toString).orElse("nothing") + " of " + end + " and holds "
-                + Words.bytes(slot.restart().map(end::bytesSince).orElse(0L)) + " of WAL";
+        return "has confirmed " + Lsn.confirmed(slot).map(Lsn::toString).orElse("nothing") + " of " + end
+                + " and holds "
+                + Words.bytes(Lsn.restart(slot).map(end::bytesSince).orElse(0L)) + " of WAL";
     }
 
-    /** What it costs. */
-    void cost(SlotOperation deed, SlotContext situation, Loss loss) {
-        String what = deed instanceof SlotOperation.Advance advance ? "advance to " + advance.to() : deed.word();
-        Optional<Instant> again = loss.sentAgainSince();
+    void cost(SlotOperation operation, SlotContext context, Loss loss) {
+        String what =
+                operation instanceof SlotOperation.Advance advance ? "advance to " + advance.to() : operation.command();
+        Optional<Instant> again = loss.replaySince();
         line("  " + what + "  "
                 + again.map(since -> "replays the events written since " + since + ", and ")
                         .orElse("")
@@ -75,22 +72,22 @@ final class SlotReport {
             line(
                     "  Skipped events stay in the outbox unless they were deleted. To replay them, run outboxctl slot recover.");
         }
-        if (deed instanceof SlotOperation.Drop
-                && situation.reader().isPresent()
-                && situation.delivered().isEmpty()) {
+        if (operation instanceof SlotOperation.Drop
+                && context.connector().isPresent()
+                && context.delivered().isEmpty()) {
             line(
                     "  Without a stored offset, the connector silently creates a new slot when it starts. Keep it stopped.");
         }
         out.flush();
     }
 
-    /** What is sent again when it is done; where no topics were read, all that the outbox has, delivered or not. */
-    void sendsAgain(SlotReplay.Rehearsal rehearsal, Optional<List<String>> topics, Duration maxWritePause) {
+    /** Prints the planned replay. If no topics were read, it includes delivered events. */
+    void replay(SlotReplay.Rehearsal rehearsal, Optional<List<String>> topics, Duration maxWritePause) {
         List<ReplayQueue.Refusal> refused = rehearsal.refused();
         line("  Replays " + rehearsal.events() + " events"
                 + topics.map(SlotReport::which).orElse(ALL_OF_THEM));
-        if (rehearsal.repeats() > 0) {
-            line("  Kafka already has " + rehearsal.repeats()
+        if (rehearsal.duplicates() > 0) {
+            line("  Kafka already has " + rehearsal.duplicates()
                     + " of them. They follow a missing event of their aggregate, or an id that several"
                     + " rows share, and are duplicated so that the newest event comes last.");
         }
@@ -118,7 +115,7 @@ final class SlotReport {
         if (!refused.isEmpty()) {
             line("  Cannot replay " + refused.size() + ", which violate the outbox's current constraints:");
             refused.stream()
-                    .limit(MOST_REFUSALS)
+                    .limit(MAX_REFUSALS)
                     .forEach(event -> line("    " + TerminalText.line(event.id() + ": " + event.reason())));
         }
         out.flush();
@@ -135,44 +132,44 @@ final class SlotReport {
         out.flush();
     }
 
-    /** How to do what was only looked at. */
-    void dryRun(SlotOperation deed, SlotContext situation, boolean loses) {
-        List<String> options = new ArrayList<>(SlotAdvanceCommand.options(deed));
+    /** Prints the options that apply the plan. */
+    void dryRun(SlotOperation operation, SlotContext context, boolean loses) {
+        List<String> options = new ArrayList<>(SlotAdvanceCommand.options(operation));
         if (loses) {
             options.add("--accept-loss");
         }
-        options.addAll(List.of("--server", situation.server().identifier(), "--confirm", name));
+        options.addAll(List.of("--server", context.server().identifier(), "--confirm", name));
         line("Nothing was changed. To proceed, rerun the command with these options:");
         line("  " + String.join(" ", options));
-        if (deed instanceof SlotOperation.Recreate) {
+        if (operation instanceof SlotOperation.Recreate) {
             line(
                     "Keep the connector stopped until then: without a stored offset it creates its own slot and skips the missing events.");
         }
         out.flush();
     }
 
-    /** What there is afterwards, and what remains to be done. */
-    void done(SlotOperation deed, SlotContext after, Loss loss) {
+    /** Prints the result and the next step. */
+    void done(SlotOperation operation, SlotContext after, Loss loss) {
         line("Done: "
                 + after.slot()
                         .map(slot ->
                                 "slot " + name + " " + slot(slot, after.server().end()))
                         .orElse("there is no slot " + name + " any more")
                 + ".");
-        if (deed instanceof SlotOperation.Advance) {
+        if (operation instanceof SlotOperation.Advance) {
             line("The server removes WAL after the next checkpoint.");
         }
-        next(deed, loss).ifPresent(step -> line("Next: " + step));
+        next(operation, loss).ifPresent(step -> line("Next: " + step));
         out.flush();
     }
 
-    private Optional<String> next(SlotOperation deed, Loss loss) {
-        if (deed instanceof SlotOperation.Drop) {
+    private Optional<String> next(SlotOperation operation, Loss loss) {
+        if (operation instanceof SlotOperation.Drop) {
             return Optional.empty();
         }
-        if (deed instanceof SlotOperation.Recreate recreate) {
+        if (operation instanceof SlotOperation.Recreate recreate) {
             return Optional.of(
-                    recreate.sendAgainSince().isEmpty()
+                    recreate.replaySince().isEmpty()
                             ? "run outboxctl slot recover to replay the skipped events. After a manual replay instead, delete the slot's"
                                     + " row from outbox_slot, apply 50_grants.sql and resume the connector."
                             : "resume the connector and run outboxctl verify, with --at-least-once if events were duplicated.");

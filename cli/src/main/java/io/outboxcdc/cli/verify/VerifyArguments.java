@@ -72,7 +72,7 @@ final class VerifyArguments {
             paramLabel = "SOURCE",
             description = {
                 "Expected order within an aggregate: a counter column, a counter in a JSON column such as payload:/version, commit-time, or none.",
-                "Default: commit-time if the server has track_commit_timestamp=on, otherwise none."
+                "Default: seq with the polling relay, commit-time if the server has track_commit_timestamp=on, otherwise none."
             })
     private @Nullable String orderBy;
 

@@ -68,7 +68,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        clearAPlaceForTheJson();
+        truncateJsonFile();
         VerifyOptions options = arguments.options(kafka.client());
         PrintWriter out = command.commandLine().getOut();
         ProgressLog progress = new ProgressLog(command.commandLine().getErr());
@@ -99,7 +99,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     /** Before the comparison, which may take long, and whose result would be gone; when it fails, an earlier result must not pass for its own. */
-    private void clearAPlaceForTheJson() {
+    private void truncateJsonFile() {
         if (json == null || json.equals(STANDARD_OUTPUT)) {
             return;
         }

@@ -20,18 +20,7 @@ class SlotReportTest {
     private static final Instant SINCE = Instant.parse("2026-01-31T12:00:00Z");
     private static final Loss TWO = new Loss(2048, Optional.of(new Loss.Count(2, false)), "");
     private static final SlotContext SITUATION = new SlotContext(
-            new SlotContext.Server(
-                    "7000",
-                    "shop",
-                    false,
-                    17,
-                    new Lsn(1),
-                    1,
-                    true,
-                    List.of(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    false),
+            new SlotContext.Server("7000", "shop", false, new Lsn(1), 1, true, List.of(), Optional.empty()),
             Optional.empty(),
             Optional.empty());
 
@@ -44,25 +33,24 @@ class SlotReportTest {
 
     @Test
     void whatIsSentAgainIsNotCalledLost() {
-        assertThat(cost(Optional.of(SINCE), TWO.sendingAgainSince(SINCE)))
+        assertThat(cost(Optional.of(SINCE), TWO.withReplaySince(SINCE)))
                 .contains("recreate  replays the events written since " + SINCE
                         + ", and loses only those that were written before " + SINCE
                         + " or are not in the outbox (of up to 2 events in 2.0 kB of WAL)")
                 .contains("choose an earlier time")
                 .doesNotContain("outboxctl slot recover");
-        assertThat(cost(Optional.of(SINCE), Loss.NONE.sendingAgainSince(SINCE)))
+        assertThat(cost(Optional.of(SINCE), Loss.NONE.withReplaySince(SINCE)))
                 .contains("and loses no event")
                 .doesNotContain("earlier time");
         Loss uncounted = new Loss(2048, Optional.empty(), "there is no slot");
-        assertThat(cost(Optional.of(SINCE), uncounted.sendingAgainSince(SINCE)))
+        assertThat(cost(Optional.of(SINCE), uncounted.withReplaySince(SINCE)))
                 .contains("and loses only those that were written before " + SINCE
                         + " or are not in the outbox (count unknown: there is no slot)");
     }
 
-    private static String cost(Optional<Instant> sendAgainSince, Loss loss) {
+    private static String cost(Optional<Instant> replaySince, Loss loss) {
         StringWriter text = new StringWriter();
-        new SlotReport(new PrintWriter(text), "outbox")
-                .cost(new SlotOperation.Recreate(sendAgainSince), SITUATION, loss);
+        new SlotReport(new PrintWriter(text), "outbox").cost(new SlotOperation.Recreate(replaySince), SITUATION, loss);
         return text.toString();
     }
 }

@@ -95,7 +95,7 @@ class StackArgumentsTest {
     @ParameterizedTest
     @MethodSource("contradictions")
     void contradictionsAreUsageErrorsThatNameTheOption(Case wrong) {
-        System.setProperty("outbox.home", "..");
+        System.setProperty("outbox.home", "../..");
         StringWriter errors = new StringWriter();
         CommandLine command =
                 Outboxctl.commandLine(Map.of(), new Interruption()).setErr(new PrintWriter(errors));

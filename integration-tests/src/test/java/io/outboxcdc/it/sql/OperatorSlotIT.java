@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.operations.slot.Loss;
@@ -208,13 +209,31 @@ class OperatorSlotIT extends EachPostgresVersion {
         return Lsn.parse(database.one("SELECT pg_current_wal_flush_lsn()"));
     }
 
-    private static Optional<SlotContext.Reader> stopped(Optional<Lsn> delivered) {
+    @Test
+    void aGapCountsAsPassedFromTheNextDeliveryUntilTheSlotIsRegistered() throws SQLException {
+        try (Connection connection = database.connect()) {
+            SlotDatabase slot = new SlotDatabase(connection, "outbox");
+            Sql.execute(connection, "UPDATE outbox_slot SET delivered_at = now()");
+            slot.log(new SlotOperation.Recreate(Optional.empty()), slot.read(Optional.empty()), Loss.NONE);
+            assertThat(slot.mayHavePassedGap()).isFalse();
+
+            Sql.execute(connection, "UPDATE outbox_slot SET delivered_at = now()");
+            assertThat(slot.mayHavePassedGap()).isTrue();
+
+            slot.register("outbox");
+            assertThat(slot.mayHavePassedGap()).isFalse();
+            assertThat(new SlotDatabase(connection, "unregistered").mayHavePassedGap())
+                    .isTrue();
+        }
+    }
+
+    private static Optional<SlotContext.Connector> stopped(Optional<Lsn> delivered) {
         return delivered.map(offset -> stoppedAt(Optional.of(new StoredOffset(delivered, delivered, delivered))
                 .filter(stored -> offset.position() > 0)));
     }
 
-    private static SlotContext.Reader stoppedAt(Optional<StoredOffset> stored) {
-        return new SlotContext.Reader(
+    private static SlotContext.Connector stoppedAt(Optional<StoredOffset> stored) {
+        return new SlotContext.Connector(
                 "outbox",
                 "STOPPED",
                 0,
@@ -236,7 +255,7 @@ class OperatorSlotIT extends EachPostgresVersion {
                 deed);
     }
 
-    private Loss lossBy(Optional<SlotContext.Reader> reader, SlotOperation deed) throws SQLException {
+    private Loss lossBy(Optional<SlotContext.Connector> reader, SlotOperation deed) throws SQLException {
         try (Connection connection = database.connect("outbox_cdc")) {
             SlotContext found = new SlotDatabase(connection, "outbox").read(reader);
             return new LossEstimator(connection, "outbox").of(found, deed);

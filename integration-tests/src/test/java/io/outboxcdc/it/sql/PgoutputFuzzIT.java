@@ -92,7 +92,7 @@ class PgoutputFuzzIT extends EachPostgresVersion {
 
     private long count(String prefix, Lsn offset, Instant storedAt, Lsn end) throws SQLException {
         Optional<Lsn> position = Optional.of(offset);
-        SlotContext.Reader reader = new SlotContext.Reader(
+        SlotContext.Connector reader = new SlotContext.Connector(
                 "outbox",
                 "STOPPED",
                 0,

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.slot.RemovedRecords;
+import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.verify.TopicCleanup;
 import io.outboxcdc.operations.verify.TopicCleanup.Compaction;
@@ -56,7 +56,7 @@ class RedeliveryOfRemovedRecordsIT extends EachPostgresVersion {
                     "CREATE TEMPORARY TABLE arrived AS SELECT id::text, true AS delivered, true AS in_kafka FROM outbox WHERE payload::text = '2'");
             SlotReplay redelivery =
                     new SlotReplay(connection, "outbox", 0, OutboxTables.of(Optional.empty()), Recovery.WRITE_PAUSE);
-            redelivery.leaveOut(new RemovedRecords(
+            redelivery.skip(new RemovedRecords(
                     Map.of("order", new TopicCleanup(compaction, later.filter(time -> expired))),
                     later,
                     contiguous,

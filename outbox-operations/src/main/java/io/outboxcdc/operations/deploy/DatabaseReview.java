@@ -3,6 +3,7 @@ package io.outboxcdc.operations.deploy;
 import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
@@ -12,8 +13,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.slot.LossEstimator;
 import io.outboxcdc.operations.slot.SlotContext;
-import io.outboxcdc.operations.slot.SlotContext.Reader;
-import io.outboxcdc.operations.slot.SlotContext.Slot;
+import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.slot.SlotDatabase;
 
 import java.sql.Connection;
@@ -48,17 +48,17 @@ final class DatabaseReview {
     }
 
     /** @param connector reads the deployed connector and its offset; called after the slot has been read */
-    List<Finding> offset(Supplier<Optional<Reader>> connector) {
+    List<Finding> offset(Supplier<Optional<Connector>> connector) {
         try (Connection connection = database.connect()) {
             SlotDatabase slots = slotDatabase(connection);
-            Optional<Slot> found = slots.read(Optional.empty()).slot();
-            Optional<Reader> reader = connector.get();
-            SlotContext situation = new SlotContext(slots.read(reader).server(), found, reader);
+            Optional<ReplicationSlot> found = slots.read(Optional.empty()).slot();
+            Optional<Connector> reader = connector.get();
+            SlotContext context = new SlotContext(slots.read(reader).server(), found, reader);
             Pipeline pipeline = Pipeline.of(settings);
             int timeline = timeline(connection);
-            List<Finding> offset = OffsetReview.problems(pipeline, situation, timeline);
-            return offset.isEmpty() && !OffsetReview.isLeftToTask(pipeline, situation, timeline)
-                    ? passed(connection, situation)
+            List<Finding> offset = OffsetReview.problems(pipeline, context, timeline);
+            return offset.isEmpty() && !context.offsetCheck(pipeline, timeline).isForked()
+                    ? passed(connection, context)
                     : offset;
         } catch (SQLException e) {
             return List.of(unreadable(e));
@@ -96,21 +96,20 @@ final class DatabaseReview {
                 "DATABASE", "server", problem, "Correct --jdbc-url, or omit it to skip the database checks.");
     }
 
-    private List<Finding> passed(Connection connection, SlotContext situation) throws SQLException {
-        Optional<StoredOffset> stored = situation.reader().flatMap(Reader::offset);
+    private List<Finding> passed(Connection connection, SlotContext context) throws SQLException {
+        Optional<StoredOffset> stored = context.connector().flatMap(Connector::offset);
         Optional<Lsn> position = stored.flatMap(StoredOffset::farthest);
         Optional<Instant> time = stored.flatMap(StoredOffset::time);
-        boolean idle = situation
-                .slot()
-                .filter(found -> found.reader().isEmpty() && !found.lost())
+        boolean idle = context.slot()
+                .filter(found -> found.activePid().isEmpty() && !found.lost())
                 .isPresent();
         if (!idle || position.isEmpty() || time.isEmpty()) {
             return List.of();
         }
         long late = new LossEstimator(connection, slot)
-                .lateCommits(Reader.publication(settings), position.get(), time.get());
+                .lateCommits(Connector.publication(settings), position.get(), time.get());
         return late == 0
                 ? List.of()
-                : List.of(OffsetReview.passed(Pipeline.of(settings), situation, position.get(), time.get(), late));
+                : List.of(OffsetReview.passed(Pipeline.of(settings), context, position.get(), time.get(), late));
     }
 }

@@ -25,14 +25,14 @@ final class DeliveryCheck {
     private static final String QUERY = "heartbeat.action.query";
 
     private final ConnectClient connect;
-    private final DeploymentRequest wanted;
+    private final DeploymentRequest request;
     private final Pipeline pipeline;
     private final boolean expected;
 
-    DeliveryCheck(ConnectClient connect, DeploymentRequest wanted, List<Finding> findings) {
+    DeliveryCheck(ConnectClient connect, DeploymentRequest request, List<Finding> findings) {
         this.connect = connect;
-        this.wanted = wanted;
-        this.pipeline = Pipeline.of(wanted.settings());
+        this.request = request;
+        this.pipeline = Pipeline.of(request.settings());
         this.expected = pipeline.sendsHeartbeats()
                 && pipeline.settings().number("heartbeat.interval.ms").orElse(0L) <= FREQUENT_HEARTBEAT_MILLIS
                 && findings.stream().noneMatch(finding -> finding.code().equals(QUERY));
@@ -41,14 +41,14 @@ final class DeliveryCheck {
     /** Waits for the position to advance. Returns no finding if it does, and an error if heartbeats should have advanced it. */
     List<Finding> await(Consumer<String> status) {
         // The position, not the process, so that a task that keeps reconnecting does not look like progress.
-        Supplier<Optional<?>> position = wanted.database()
+        Supplier<Optional<?>> position = request.database()
                 .flatMap(address ->
                         pipeline.slot().map(slot -> TaskWait.ofSlot(address, slot, ReplicationSlot::confirmed)))
-                .orElse(() -> Optional.of(connect.offsets(wanted.name())).filter(offsets -> !offsets.isEmpty()));
+                .orElse(() -> Optional.of(connect.offsets(request.name())).filter(offsets -> !offsets.isEmpty()));
         Duration limit = expected ? WITH_HEARTBEAT : WITHOUT_HEARTBEAT;
-        String connector = "connector " + wanted.name();
+        String connector = "connector " + request.name();
         status.accept("  waiting up to " + limit.toSeconds() + " s for " + connector + " to advance");
-        if (new TaskWait(connect, wanted.name(), limit).untilChanged(position, () -> {})) {
+        if (new TaskWait(connect, request.name(), limit).untilChanged(position, () -> {})) {
             return List.of();
         }
         String problem = connector + " is RUNNING, but its position has not advanced in " + limit.toSeconds() + " s";

@@ -12,7 +12,7 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
-import io.outboxcdc.operations.slot.SlotContext.Reader;
+import io.outboxcdc.operations.slot.SlotContext.Connector;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 
 import static java.util.stream.Collectors.joining;
 
-/** One connector that is to be deployed to a Connect cluster. Not thread-safe. */
+/** Deploys one connector. Not thread-safe. */
 public final class Deployment {
 
     private static final String PREFIX = "topic.prefix";
@@ -36,57 +36,52 @@ public final class Deployment {
 
     private final ConnectClient connect;
     private final ConnectReader connectReader;
-    private final DeploymentRequest wanted;
+    private final DeploymentRequest request;
     private final String name;
 
-    /** The two are clients of the same cluster; the reader has to read the offset of this connector. */
-    public Deployment(ConnectClient connect, ConnectReader connectReader, DeploymentRequest wanted) {
+    /** Both clients address the same cluster, and the reader must read this connector's offset. */
+    public Deployment(ConnectClient connect, ConnectReader connectReader, DeploymentRequest request) {
         this.connect = connect;
         this.connectReader = connectReader;
-        this.wanted = wanted;
-        this.name = wanted.name();
+        this.request = request;
+        this.name = request.name();
     }
 
     /**
-     * What was found before anything is done.
+     * The findings and changes of a deployment.
      *
-     * @param complete whether Kafka Connect has answered; if not, nothing is known of a connector
-     * @param existing the connector of this name, if there is one
-     * @param changes a line for each setting that would change, secrets masked
+     * @param complete whether Kafka Connect answered; if not, {@code existing} is unknown
+     * @param changes one line per changed setting, with secrets masked
      */
     public record Plan(
             boolean complete, Optional<ConnectorFacts> existing, List<Finding> problems, List<String> changes) {
 
-        /** Whether a deployment may have been killed between creating the connector, which it does stopped, and its start. */
+        /** Whether an earlier deployment may have died after creating the connector in the stopped state. */
         public boolean mayBeHalfDeployed() {
             return changes.isEmpty()
                     && existing.filter(found -> found.state().equals("STOPPED")).isPresent();
         }
     }
 
-    /** What the file alone tells, misspelt names among it. */
-    public static List<Finding> reviewAlone(DeploymentRequest wanted) {
-        List<Finding> problems = new ArrayList<>(ofSettings(wanted));
+    /** Checks the configuration without a worker. */
+    public static List<Finding> checkOffline(DeploymentRequest request) {
+        List<Finding> problems = new ArrayList<>(ofSettings(request));
         problems.addAll(WorkerReview.problems(
-                wanted.settings(), new ConfigCheck(KnownSettings.of(wanted.settings()), Map.of())));
-        problems.addAll(RouterReview.problems(wanted.settings()));
-        return wanted.applyAccepted(problems);
+                request.settings(), new ConfigCheck(KnownSettings.of(request.settings()), Map.of())));
+        problems.addAll(RouterReview.problems(request.settings()));
+        return request.applyAccepted(problems);
     }
 
-    private static List<Finding> ofSettings(DeploymentRequest wanted) {
-        return Checks.run(Pipeline.of(wanted.settings()), Facts.none(wanted.name()));
+    private static List<Finding> ofSettings(DeploymentRequest request) {
+        return Checks.run(Pipeline.of(request.settings()), Facts.none(request.name()));
     }
 
-    /**
-     * Looks at everything, and changes nothing.
-     *
-     * @throws OperationException when Kafka Connect cannot be asked
-     */
+    /** Runs all checks and changes nothing. */
     public Plan plan() throws InterruptedException {
         List<Finding> problems = new ArrayList<>();
         ConfigCheck check;
         try {
-            check = ConfigCheck.of(connect.validate(name, wanted.settings()));
+            check = ConfigCheck.of(connect.validate(name, request.settings()));
         } catch (ConnectRestException e) {
             problems.add(Finding.error(
                     "KAFKA_CONNECT",
@@ -94,25 +89,25 @@ public final class Deployment {
                     "the worker cannot check the settings: " + e.getMessage(),
                     "Check the worker and --connect-url; --wait DURATION waits for a worker that is starting."
                             + " If it names a setting, correct that."));
-            problems.addAll(ofSettings(wanted));
-            return new Plan(false, Optional.empty(), wanted.applyAccepted(problems), List.of());
+            problems.addAll(ofSettings(request));
+            return new Plan(false, Optional.empty(), request.applyAccepted(problems), List.of());
         }
         Map<String, ConnectorFacts> all = all();
         Optional<ConnectorFacts> existing = Optional.ofNullable(all.get(name));
         Set<String> deployed = existing.map(found -> found.config().keySet()).orElse(Set.of());
-        problems.addAll(WorkerReview.problems(wanted.settings(), check, deployed));
+        problems.addAll(WorkerReview.problems(request.settings(), check, deployed));
         // A misspelt setting that does not block the deployment stays without effect.
-        Set<String> ignored = new HashSet<>(wanted.accepted());
+        Set<String> ignored = new HashSet<>(request.accepted());
         ignored.addAll(deployed);
-        Map<String, String> meant = WorkerReview.asMeant(wanted.settings(), check, ignored);
-        Facts facts = wanted.facts(
+        Map<String, String> meant = WorkerReview.withCorrectedNames(request.settings(), check, ignored);
+        Facts facts = request.facts(
                 meant, all.values().stream().map(ConnectorFacts::forChecks).toList(), problems);
         problems.addAll(Checks.run(Pipeline.of(meant), facts));
         if (facts.database().isPresent()) {
             // The offset may be another pipeline's, and then advice to delete it would do harm.
             Optional<Finding> doubt = problems.stream()
                     .filter(found -> OTHER_PIPELINE.contains(found.code())
-                            && !wanted.accepted().contains(found.code()))
+                            && !request.accepted().contains(found.code()))
                     .findFirst();
             for (Finding found : ofOffset(meant, () -> existing().map(this::reader))) {
                 problems.add(found.withFix(doubt.map(cause -> "Resolve [" + cause.code() + "] first.")
@@ -122,8 +117,8 @@ public final class Deployment {
 
         existing.flatMap(ConnectorFacts::divergence).ifPresent(found -> problems.add(found.finding(name)));
         List<String> changes =
-                SettingsDiff.lines(existing.map(ConnectorFacts::config).orElse(Map.of()), wanted.settings());
-        return new Plan(true, existing, wanted.applyAccepted(problems), changes);
+                SettingsDiff.lines(existing.map(ConnectorFacts::config).orElse(Map.of()), request.settings());
+        return new Plan(true, existing, request.applyAccepted(problems), changes);
     }
 
     /**
@@ -132,11 +127,11 @@ public final class Deployment {
      * @return findings about an offset that a deleted connector left behind; if there are any, nothing is deployed
      * @throws OperationException when it fails, with the root cause in the first line
      */
-    public List<Finding> apply(Plan review) {
-        if (review.existing().isEmpty()) {
-            connect.createStopped(name, wanted.settings());
-            // Offsets outlive their connector, and are seen only while there is one of its name.
-            List<Finding> problems = wanted.applyAccepted(ofOffset(wanted.settings(), this::created)).stream()
+    public List<Finding> apply(Plan plan) {
+        if (plan.existing().isEmpty()) {
+            connect.createStopped(name, request.settings());
+            // Offsets outlive their connector, but are visible only while one of that name exists.
+            List<Finding> problems = request.applyAccepted(ofOffset(request.settings(), this::created)).stream()
                     .filter(Finding::blocksDeployment)
                     .toList();
             if (!problems.isEmpty()) {
@@ -145,14 +140,14 @@ public final class Deployment {
             }
         }
         try (ResumeGuard connector =
-                new ResumeGuard(connect, name, review.existing().isEmpty())) {
-            // One that delivers goes on until the worker exchanges its task, and the slot shows when. Else what is seen
-            // of the old task could be taken for the new one's.
-            if (review.existing().isPresent()
-                    && (walSender().isEmpty() || !isStreaming(review.existing().get()))) {
+                new ResumeGuard(connect, name, plan.existing().isEmpty())) {
+            // A streaming task keeps running, since the slot shows its replacement. Any other could pass for the new
+            // one.
+            if (plan.existing().isPresent()
+                    && (walSender().isEmpty() || !isStreaming(plan.existing().get()))) {
                 connector.stop();
             }
-            start(review, connector);
+            start(plan, connector);
             return List.of();
         } catch (OperationException | ConnectRestException e) {
             String stillStopped = Arrays.stream(e.getSuppressed())
@@ -163,9 +158,9 @@ public final class Deployment {
     }
 
     /** Waits for progress; returns no finding if it was observed. */
-    public List<Finding> awaitProgress(Plan review, Consumer<String> status) {
+    public List<Finding> awaitProgress(Plan plan, Consumer<String> status) {
         try {
-            return wanted.applyAccepted(new DeliveryCheck(connect, wanted, review.problems()).await(status));
+            return request.applyAccepted(new DeliveryCheck(connect, request, plan.problems()).await(status));
         } catch (OperationException | ConnectRestException e) {
             throw new OperationException(explain(e), e);
         }
@@ -178,10 +173,10 @@ public final class Deployment {
                 && walSender().map(process -> process.get().isPresent()).orElse(true);
     }
 
-    private void start(Plan review, ResumeGuard connector) {
+    private void start(Plan plan, ResumeGuard connector) {
         Runnable change = () -> {
-            if (review.existing().isPresent() && !review.changes().isEmpty()) {
-                connect.put(name, wanted.settings());
+            if (plan.existing().isPresent() && !plan.changes().isEmpty()) {
+                connect.put(name, request.settings());
             }
             connector.resume();
         };
@@ -197,7 +192,7 @@ public final class Deployment {
         }
     }
 
-    /** The root cause and what to do, in one line: the trace is in the status, and can hold pieces of records. */
+    /** The root cause and the fix. The trace is omitted, because it can quote records. */
     private String explain(RuntimeException failure) {
         return existing()
                 .flatMap(ConnectorFacts::firstFailure)
@@ -208,15 +203,15 @@ public final class Deployment {
                         String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));
     }
 
-    private List<Finding> ofOffset(Map<String, String> settings, Supplier<Optional<Reader>> connector) {
-        return wanted.database()
+    private List<Finding> ofOffset(Map<String, String> settings, Supplier<Optional<Connector>> connector) {
+        return request.database()
                 .filter(address -> Pipeline.of(settings).slot().isPresent())
                 .map(address -> new DatabaseReview(address, settings).offset(connector))
                 .orElse(List.of());
     }
 
-    /** Not to see the connector means not to see its offset, which must not pass for having none. */
-    private Optional<Reader> created() {
+    /** An unlisted connector has an unknown offset, which must not count as none. */
+    private Optional<Connector> created() {
         return Optional.of(existing()
                 .map(this::reader)
                 .orElseThrow(() -> new OperationException("Connector " + name
@@ -225,8 +220,8 @@ public final class Deployment {
 
     /** Reads the process that serves the slot. Each task has its own. */
     private Optional<Supplier<Optional<?>>> walSender() {
-        return wanted.database()
-                .flatMap(address -> Pipeline.of(wanted.settings())
+        return request.database()
+                .flatMap(address -> Pipeline.of(request.settings())
                         .slot()
                         .map(slot -> TaskWait.ofSlot(address, slot, ReplicationSlot::activePid)));
     }
@@ -241,14 +236,14 @@ public final class Deployment {
                 .orElseThrow(() -> new OperationException(reading.reason().orElse("") + "."));
     }
 
-    private Reader reader(ConnectorFacts found) {
-        if (Pipeline.of(found.config()).differsFrom(Pipeline.of(wanted.settings()), PREFIX)) {
-            return Reader.of(found, Optional.empty());
+    private Connector reader(ConnectorFacts found) {
+        if (Pipeline.of(found.config()).differsFrom(Pipeline.of(request.settings()), PREFIX)) {
+            return Connector.of(found, Optional.empty());
         }
         Optional<StoredOffset> offset = found.offset()
                 .value()
                 .orElseThrow(() -> new OperationException("The offset of connector " + name + " cannot be read: "
                         + found.offset().reason().orElse("") + "."));
-        return Reader.of(found, offset);
+        return Connector.of(found, offset);
     }
 }

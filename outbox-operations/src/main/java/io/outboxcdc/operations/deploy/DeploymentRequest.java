@@ -12,12 +12,11 @@ import java.util.Properties;
 import java.util.Set;
 
 /**
- * What somebody wants deployed.
+ * A connector to deploy.
  *
- * @param name the connector's
- * @param database where the slot is; without it nothing of the database is looked at
- * @param kafka properties of a client, to see which topics there are; without them that is not looked at
- * @param accepted subjects of problems that are known and do not matter
+ * @param database empty to skip the database checks
+ * @param kafka client properties; empty to skip the topic checks
+ * @param accepted the codes of findings that do not block the deployment
  */
 public record DeploymentRequest(
         String name,
@@ -36,7 +35,7 @@ public record DeploymentRequest(
                 kafka.isPresent() ? KafkaReview.read(kafka.get(), Pipeline.of(config), findings) : Optional.empty());
     }
 
-    /** The problems, of which those that are accepted refuse nothing. */
+    /** Downgrades the accepted findings. */
     public List<Finding> applyAccepted(List<Finding> problems) {
         return problems.stream()
                 .map(problem -> accepted.contains(problem.code()) ? problem.accepted() : problem)

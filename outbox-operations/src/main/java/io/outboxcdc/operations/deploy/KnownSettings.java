@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The names that settings may have, as far as they can be told without a worker: those of the connector and the router that
- * this program was built with. A worker may have others; it is asked when there is one.
- */
+/** The setting names of the bundled connector and router, for a check without a worker. */
 final class KnownSettings {
 
     /** What Kafka Connect 4.3 itself reads of a source connector's configuration. */
@@ -42,7 +39,7 @@ final class KnownSettings {
             "value.converter",
             "header.converter");
 
-    /** Below these every plugin and client has names of its own. */
+    /** Prefixes under which plugins and clients define their own names. */
     private static final List<String> OPEN = List.of(
             "key.converter.",
             "value.converter.",
@@ -59,7 +56,7 @@ final class KnownSettings {
 
     private KnownSettings() {}
 
-    /** The names for a configuration; all of its own, where another connector or transform is to read them. */
+    /** Every setting of another connector or transform counts as known. */
     static Set<String> of(Map<String, String> settings) {
         if (!CONNECTORS.contains(settings.getOrDefault("connector.class", "").trim())) {
             return settings.keySet();

@@ -1,56 +1,51 @@
 package io.outboxcdc.operations.deploy;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.state.Gap;
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.OffsetCheck;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.slot.SlotContext;
-import io.outboxcdc.operations.slot.SlotContext.Reader;
-import io.outboxcdc.operations.slot.SlotContext.Slot;
+import io.outboxcdc.operations.slot.SlotContext.Connector;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether the offset that Connect has stored for a connector fits the slot and the server that it is to read. */
+/** Turns the {@link OffsetCheck} of a deployment into findings. */
 final class OffsetReview {
 
     private static final String RECOVER = "see docs/how-to/recover-a-slot.md";
 
     private OffsetReview() {}
 
-    /**
-     * The problems of a situation in which the slot was read before the offset, and the server's end after it.
-     *
-     * @param pipeline the configuration to deploy
-     * @param timeline the server's; 0 if unknown
-     */
-    static List<Finding> problems(Pipeline pipeline, SlotContext situation, int timeline) {
+    /** The slot must have been read before the offset, and the end of the WAL after it. An unknown timeline is 0. */
+    static List<Finding> problems(Pipeline pipeline, SlotContext context, int timeline) {
         String slot = pipeline.slot().orElse("");
-        Optional<StoredOffset> stored = situation.reader().flatMap(Reader::offset);
+        Optional<StoredOffset> stored = context.connector().flatMap(Connector::offset);
         Optional<Lsn> offset = stored.flatMap(StoredOffset::farthest);
         if (offset.isEmpty()) {
             return List.of();
         }
-        String connector = situation.reader().orElseThrow().name();
+        String connector = context.connector().orElseThrow().name();
         String keeps = "Kafka Connect has stored offset " + offset.get() + " for connector " + connector;
-        boolean compared = !isLeftToTask(pipeline, situation, timeline);
-        Lsn end = situation.server().end();
-        if (compared && offset.get().isAfter(end)) {
+        OffsetCheck check = context.offsetCheck(pipeline, timeline);
+        Lsn end = context.server().end();
+        if (check.ahead().isPresent()) {
             return List.of(Finding.error(
                     "OFFSET_AHEAD",
                     "connector " + connector,
                     keeps + ", and the server's WAL ends at " + end
                             + ": resuming there would skip everything written until the WAL reaches that offset",
                     "Find out whether this is the right server, restored or failed over. If it is, "
-                            + rewind(pipeline, situation, "OFFSET_AHEAD")));
+                            + rewind(pipeline, context, "OFFSET_AHEAD")));
         }
-        if (situation.slot().isEmpty()) {
-            // Of another slot the offset says nothing, and that this one is missing is a problem of its own.
-            if (!situation.reader().orElseThrow().slot().equals(slot)) {
+        if (context.slot().isEmpty()) {
+            // The offset belongs to another slot, and another check reports the missing one.
+            if (!context.connector().orElseThrow().slot().equals(slot)) {
                 return List.of();
             }
             return List.of(Finding.error(
@@ -59,19 +54,20 @@ final class OffsetReview {
                     keeps + ", and slot " + slot + " does not exist: events committed since then will not stream",
                     "Run outboxctl slot recover: " + RECOVER + "."));
         }
-        if (compared
-                && isUnread(situation)
-                && offset.get().isAfter(situation.server().registered().orElseThrow())) {
+        if (!check.isForked()
+                && isUnread(context)
+                && offset.get().isAfter(context.server().registered().orElseThrow())) {
             return List.of(Finding.error(
                     "OFFSET_OF_ANOTHER_SLOT",
                     "connector " + connector,
                     keeps + ", but no client has read slot " + slot + " since it was registered at "
-                            + situation.server().registered().get()
+                            + context.server().registered().get()
                             + ": the offset comes from a first heartbeat or from another slot or server, and what was committed in between would never be"
                             + " delivered",
                     "To start at the slot, " + forget(connector) + "."));
         }
-        return Gap.between(situation.slot().flatMap(Slot::confirmed), stored)
+        return check
+                .gap()
                 .map(gap -> Finding.error(
                         "OFFSET_GAP",
                         "connector " + connector,
@@ -82,13 +78,9 @@ final class OffsetReview {
                 .toList();
     }
 
-    /**
-     * The offset lies within the server's WAL, and is none of it.
-     *
-     * @param late how many transactions before the offset were committed after its time
-     */
-    static Finding passed(Pipeline pipeline, SlotContext situation, Lsn offset, Instant time, long late) {
-        String connector = situation.reader().orElseThrow().name();
+    /** The offset is within the WAL, but {@code late} transactions before it were committed after it was stored. */
+    static Finding passed(Pipeline pipeline, SlotContext context, Lsn offset, Instant time, long late) {
+        String connector = context.connector().orElseThrow().name();
         return Finding.error(
                 "OFFSET_PASSED",
                 "connector " + connector,
@@ -96,21 +88,11 @@ final class OffsetReview {
                         + " for connector " + connector + ", and transactions before that position were committed"
                         + " later, " + late
                         + " at least: the server was restored, or the offset was moved forward, and their events would never be delivered",
-                "In that case " + rewind(pipeline, situation, "OFFSET_PASSED") + " Run outboxctl verify afterwards.");
+                "In that case " + rewind(pipeline, context, "OFFSET_PASSED") + " Run outboxctl verify afterwards.");
     }
 
-    /** After a promotion the task goes back to the fork, or fails. */
-    static boolean isLeftToTask(Pipeline pipeline, SlotContext situation, int timeline) {
-        return situation
-                .reader()
-                .flatMap(Reader::offset)
-                .filter(offset -> offset.isCheckedBy(pipeline))
-                .filter(offset -> offset.precedes(timeline))
-                .isPresent();
-    }
-
-    private static String rewind(Pipeline pipeline, SlotContext situation, String code) {
-        Reader reader = situation.reader().orElseThrow();
+    private static String rewind(Pipeline pipeline, SlotContext context, String code) {
+        Connector reader = context.connector().orElseThrow();
         if (reader.offset().orElseThrow().isCheckedBy(pipeline)) {
             return "deploy with --accept " + code + ": the task resumes at the slot, or fails and names the repair.";
         }
@@ -121,16 +103,12 @@ final class OffsetReview {
         return "delete the offset while the connector is stopped: DELETE /connectors/" + connector + "/offsets";
     }
 
-    /**
-     * Whether the slot still stands where it was registered. A connector confirms what it has stored, so an offset beyond is
-     * none of its own; only while it runs the offset may be ahead for a moment.
-     */
-    private static boolean isUnread(SlotContext situation) {
-        return situation.slot().flatMap(Slot::reader).isEmpty()
-                && situation.server().registered().isPresent()
-                && situation
-                        .slot()
-                        .flatMap(Slot::confirmed)
-                        .equals(situation.server().registered());
+    /** Whether an idle slot is still at its registered position. A connector confirms what it stores, so a later offset is foreign. */
+    private static boolean isUnread(SlotContext context) {
+        return context.slot().flatMap(ReplicationSlot::activePid).isEmpty()
+                && context.server().registered().isPresent()
+                && context.slot()
+                        .flatMap(Lsn::confirmed)
+                        .equals(context.server().registered());
     }
 }

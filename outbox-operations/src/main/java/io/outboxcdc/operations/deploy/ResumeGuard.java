@@ -4,33 +4,27 @@ import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.operations.OperationException;
 
-/**
- * While this is open, a connector that is stopped for a change is started also when something fails in between, or this
- * process is asked to end.
- */
+/** Resumes a connector that was stopped for a change, even if the change fails or the process is terminated. */
 final class ResumeGuard implements AutoCloseable {
 
     private final ConnectClient connect;
     private final String name;
-    private final Thread atTheEnd;
+    private final Thread shutdownHook;
     private boolean stopped;
 
-    /** @param stopped whether it is stopped now */
     ResumeGuard(ConnectClient connect, String name, boolean stopped) {
         this.connect = connect;
         this.name = name;
         this.stopped = stopped;
-        this.atTheEnd = new Thread(() -> connect.resume(name), "resume-connector");
-        Runtime.getRuntime().addShutdownHook(atTheEnd);
+        this.shutdownHook = new Thread(() -> connect.resume(name), "resume-connector");
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    /** Stops the connector. */
     void stop() {
         stopped = true;
         connect.stop(name);
     }
 
-    /** Starts the connector. */
     void resume() {
         connect.resume(name);
         stopped = false;
@@ -40,9 +34,9 @@ final class ResumeGuard implements AutoCloseable {
     @Override
     public void close() {
         try {
-            Runtime.getRuntime().removeShutdownHook(atTheEnd);
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {
-            // The process is ending, and the connector is being started.
+            // The JVM is shutting down, and the hook resumes the connector.
             return;
         }
         if (stopped) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the router of this program says to its options, where no worker is asked. */
+/** Validates the router's options without a worker. */
 final class RouterReview {
 
     private RouterReview() {}
@@ -28,7 +28,7 @@ final class RouterReview {
     private static Optional<Finding> refusal(String prefix, Map<String, String> settings) {
         try (OutboxRouter<SourceRecord> router = new OutboxRouter<>()) {
             Map<String, String> options = new HashMap<>();
-            // Names that it does not know are a problem of their own.
+            // Another check reports unknown names.
             for (String name : router.config().names()) {
                 String value = settings.get(prefix + name);
                 if (value != null && !new ConnectorSettings(settings).isReference(prefix + name)) {

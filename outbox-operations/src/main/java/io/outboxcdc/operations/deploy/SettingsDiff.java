@@ -11,7 +11,7 @@ import java.util.TreeSet;
 /** What a deployment changes, a line for each setting; secrets are masked. */
 final class SettingsDiff {
 
-    /** Connect adds it to what it is given. */
+    /** Connect adds this setting itself. */
     private static final String NAME = "name";
 
     private SettingsDiff() {}

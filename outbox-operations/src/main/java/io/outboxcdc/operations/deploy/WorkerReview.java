@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What a worker's answer to a configuration tells: its errors, and the names that it does not know. */
+/** Turns a worker's validation into findings about invalid and unknown settings. */
 final class WorkerReview {
 
     /** Prefixes of settings that no plugin declares, because Connect or Debezium passes them on or matches them by pattern. */
@@ -88,13 +88,9 @@ final class WorkerReview {
         return problems;
     }
 
-    /**
-     * The settings with misspelt names put right where nothing else has the right one. Else the default would be looked at in
-     * place of what somebody wants, such as another slot.
-     *
-     * @param accepted names that are meant as they are, and have no effect
-     */
-    static Map<String, String> asMeant(Map<String, String> settings, ConfigCheck check, Set<String> accepted) {
+    /** Corrects misspelt names, except the accepted ones, so that further checks see the intended value instead of the default. */
+    static Map<String, String> withCorrectedNames(
+            Map<String, String> settings, ConfigCheck check, Set<String> accepted) {
         Map<String, String> meant = new TreeMap<>(settings);
         for (String setting : unknown(settings, check)) {
             if (accepted.contains(setting) || LEFTOVER.test(setting)) {
@@ -137,7 +133,7 @@ final class WorkerReview {
                 .forEach(prefixes::add);
         // Common next to converters that ignore it.
         prefixes.addAll(List.of("key.converter.schemas.enable", "value.converter.schemas.enable"));
-        // Of a class that is not there nobody can know the settings.
+        // The settings of a missing class are unknown.
         check.problems().keySet().stream()
                 .flatMap(setting -> setting.endsWith(TYPE)
                         ? Stream.of(setting.substring(0, setting.length() - TYPE.length()))

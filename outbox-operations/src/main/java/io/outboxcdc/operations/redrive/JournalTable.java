@@ -10,16 +10,7 @@ import java.sql.SQLException;
 /** Creates a {@link DeadLetterJournal} on first use, since an outbox need not have been installed by our scripts. */
 final class JournalTable {
 
-    private static final String CREATE = """
-            CREATE TABLE %1$s (
-                topic_id text, record_partition int, record_offset bigint, record_millis bigint NOT NULL,
-                letter_fingerprint uuid NOT NULL, event_id text NOT NULL, reason text NOT NULL,
-                state text NOT NULL DEFAULT 'unresolved' CHECK (state IN ('unresolved', 'redriven', 'discarded', 'delivered')),
-                resolved_at timestamptz, resolved_by name,
-                PRIMARY KEY (topic_id, record_partition, record_offset));
-            CREATE INDEX ON %1$s (letter_fingerprint);
-            CREATE INDEX ON %1$s (topic_id, record_partition, record_offset) WHERE state = 'unresolved';
-            COMMENT ON TABLE %1$s IS 'Which dead letters are resolved. Written by outboxctl deadletters.'""";
+    private static final String CREATE = Sql.script("runtime/dead_letter_journal.sql");
 
     /** Replaces default privileges: the outbox's owner writes, and monitors and the outbox's readers read. */
     private static final String PRIVILEGES = """
@@ -40,7 +31,7 @@ final class JournalTable {
         DeadLetterJournal journal = DeadLetterJournal.of(source.connection(), outbox);
         TableId table = journal.table();
         if (!journal.exists()) {
-            source.execute(CREATE.formatted(table.sql()));
+            source.execute(CREATE.replace(":journal", table.sql()));
             for (String statement : Sql.texts(source.connection(), PRIVILEGES, table.sql(), outbox.sql())) {
                 source.execute(statement);
             }

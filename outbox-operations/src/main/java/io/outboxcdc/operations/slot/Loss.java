@@ -6,34 +6,29 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What is never delivered by way of the slot when the deed is done.
+ * What a slot operation would skip.
  *
  * @param bytes of WAL
- * @param count the events in it; empty when they cannot be counted
- * @param uncounted why they cannot be counted, else empty
- * @param sentAgainSince events that were written since then are sent again, as far as the outbox has them; empty when
- *     nothing is sent again
+ * @param count empty if the events cannot be counted
+ * @param uncounted the reason for that, or empty text
+ * @param replaySince the start of the replay that follows, if any
  */
-public record Loss(long bytes, Optional<Count> count, String uncounted, Optional<Instant> sentAgainSince) {
+public record Loss(long bytes, Optional<Count> count, String uncounted, Optional<Instant> replaySince) {
 
-    /** Nothing is lost. */
     public static final Loss NONE = new Loss(0, Optional.of(new Count(0, false)), "");
 
-    /** Nothing is sent again. */
     public Loss(long bytes, Optional<Count> count, String uncounted) {
         this(bytes, count, uncounted, Optional.empty());
     }
 
-    /** The same when events that were written since then are sent again. */
-    public Loss sendingAgainSince(Instant time) {
+    public Loss withReplaySince(Instant time) {
         return new Loss(bytes, count, uncounted, Optional.of(time));
     }
 
     /**
-     * Events that were counted. Of the last transaction that Kafka has they can be too many: Connect's offset tells of a
-     * transaction's end only with what comes after it.
+     * An upper bound, because Connect's offset records the end of a transaction only with the next one.
      *
-     * @param atLeast whether counting was ended because there are many
+     * @param atLeast whether counting stopped at its limit
      */
     public record Count(long events, boolean atLeast) {
 
@@ -57,10 +52,10 @@ public record Loss(long bytes, Optional<Count> count, String uncounted, Optional
             return "no event";
         }
         String in = bytes == 0 ? "" : " in " + Words.bytes(bytes) + " of WAL";
-        if (sentAgainSince.isEmpty()) {
+        if (replaySince.isEmpty()) {
             return count.map(Count::toString).orElse("events that cannot be counted (" + uncounted + ")") + in;
         }
-        return "only those that were written before " + sentAgainSince.get() + " or are not in the outbox ("
+        return "only those that were written before " + replaySince.get() + " or are not in the outbox ("
                 + count.map(found -> "of " + found + in).orElse("count unknown: " + uncounted) + ")";
     }
 }

@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
-import io.outboxcdc.operations.slot.SlotContext.Slot;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,25 +15,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Counts what a deed would lose, by decoding the WAL that the slot has not delivered, as its reader would. The slot is not
- * moved by it.
- *
- * <p>Bounded: decoding ends after so many changes, since the server keeps them in temporary files, and after a minute.
+ * Counts the events that an operation would skip, by decoding the slot without advancing it. The number of changes is limited,
+ * because the server spools them to temporary files.
  */
 public final class LossEstimator {
 
-    private static final int MOST_CHANGES = 100_000;
-    private static final String AT_MOST = "60s";
+    private static final int MAX_CHANGES = 100_000;
+    private static final String TIMEOUT = "60s";
     /** A missing publication, text that cannot be converted, and a missing WAL file. Other errors may pass. */
     private static final Set<String> PERMANENT = Set.of("42704", "22021", "22P05", "58P01");
 
     private static final String QUERY_CANCELED = "57014";
     private static final String CONNECTION_EXCEPTION = "08";
 
-    /**
-     * Whether a Commit message is of a transaction that ended after the parameter, a time. Clocks are set back by seconds, which is
-     * no sign of anything.
-     */
+    /** Whether a Commit message is later than the parameter, with a margin for clock adjustments. */
     private static final String COMMITTED_AFTER = """
             timestamptz '2000-01-01 00:00+00'
                 + ('x' || encode(substring(data FROM 19 FOR 8), 'hex'))::bit(64)::bigint * interval '1 microsecond'
@@ -46,9 +41,8 @@ public final class LossEstimator {
             WHERE get_byte(data, 0) = ascii('C') AND\s""" + COMMITTED_AFTER;
 
     /**
-     * An event is an inserted row, or a message with the router's prefix. A transaction counts when it ends behind what
-     * Kafka has, and also when it was committed after that was stored: somebody has set the offset forward then, or the server was
-     * restored. Bytes of the messages: pgoutput's documentation, "Logical Replication Message Formats".
+     * An event is an insert, or a message with the router's prefix. A transaction counts if it ends after the offset, or committed
+     * after the offset was stored, as after a restore. See "Logical Replication Message Formats" in PostgreSQL's manual.
      */
     private static final String COUNT = """
             WITH changes AS MATERIALIZED (
@@ -62,33 +56,33 @@ public final class LossEstimator {
                 AND substring(data FROM 11 FOR octet_length(convert_to(?, 'UTF8')) + 1) = convert_to(?, 'UTF8') || '\\000'::bytea
             """.formatted(COMMITTED_AFTER);
 
-    /** Where nothing is sent again. */
-    private static final Loss MEANWHILE = new Loss(0, Optional.empty(), "commits during the recreation are skipped");
+    /** For a recreation without a replay. */
+    private static final Loss DURING_RECREATION =
+            new Loss(0, Optional.empty(), "commits during the recreation are skipped");
 
-    /** The slot's own WAL says nothing of these, and sending again ends the note that keeps their rows. */
-    private static final Loss OWED = new Loss(0, Optional.empty(), "a replay is pending from an earlier failure");
+    /** The slot does not hold these events, and any replay releases their rows to retention. */
+    private static final Loss REPLAY_PENDING =
+            new Loss(0, Optional.empty(), "a replay is pending from an earlier failure");
 
     private final Connection connection;
     private final String name;
 
-    /** For the slot {@code name}, over a connection in auto-commit mode. */
+    /** Uses a connection in auto-commit mode. */
     public LossEstimator(Connection connection, String name) {
         this.connection = connection;
         this.name = name;
     }
 
-    /** What is lost by a deed. */
-    public Loss of(SlotContext situation, SlotOperation deed) throws SQLException {
-        if (deed instanceof SlotOperation.Recreate recreate) {
-            Loss undelivered =
-                    situation.slot().isPresent() && situation.server().owesEvents()
-                            ? OWED
-                            : undelivered(situation, deed);
-            return recreate.sendAgainSince()
-                    .map(undelivered::sendingAgainSince)
-                    .orElse(undelivered.isNone() ? MEANWHILE : undelivered);
+    public Loss of(SlotContext context, SlotOperation operation) throws SQLException {
+        if (operation instanceof SlotOperation.Recreate recreate) {
+            Loss undelivered = context.slot().isPresent() && context.server().replayPending()
+                    ? REPLAY_PENDING
+                    : undelivered(context, operation);
+            return recreate.replaySince()
+                    .map(undelivered::withReplaySince)
+                    .orElse(undelivered.isNone() ? DURING_RECREATION : undelivered);
         }
-        return undelivered(situation, deed);
+        return undelivered(context, operation);
     }
 
     /**
@@ -108,14 +102,14 @@ public final class LossEstimator {
     }
 
     /** Whether decoding the first changes of an idle slot fails in a way that no retry can fix. */
-    boolean isUndecodable(SlotContext situation) throws SQLException {
+    boolean isUndecodable(SlotContext context) throws SQLException {
         try {
             Sql.execute(
                     connection,
-                    "SELECT count(*) FROM pg_logical_slot_peek_binary_changes(?, NULL, " + MOST_CHANGES
+                    "SELECT count(*) FROM pg_logical_slot_peek_binary_changes(?, NULL, " + MAX_CHANGES
                             + ", 'proto_version', '1', 'publication_names', quote_ident(?))",
                     name,
-                    situation.publication().orElseThrow());
+                    context.publication().orElseThrow());
             return false;
         } catch (SQLException e) {
             if (PERMANENT.contains(String.valueOf(e.getSQLState()))) {
@@ -125,51 +119,49 @@ public final class LossEstimator {
         }
     }
 
-    private Loss undelivered(SlotContext situation, SlotOperation deed) throws SQLException {
-        if (situation.slot().isEmpty()) {
+    private Loss undelivered(SlotContext context, SlotOperation operation) throws SQLException {
+        if (context.slot().isEmpty()) {
             return new Loss(0, Optional.empty(), "the slot is missing");
         }
-        Slot slot = situation.slot().get();
-        Lsn end = deed instanceof SlotOperation.Advance advance
+        ReplicationSlot slot = context.slot().get();
+        Lsn end = operation instanceof SlotOperation.Advance advance
                 ? advance.to()
-                : situation.server().end();
-        Lsn confirmed = slot.confirmed().orElse(end);
-        Lsn from = situation
-                .delivered()
-                .filter(offset -> offset.isAfter(confirmed))
-                .orElse(confirmed);
+                : context.server().end();
+        Lsn confirmed = Lsn.confirmed(slot).orElse(end);
+        Lsn from =
+                context.delivered().filter(offset -> offset.isAfter(confirmed)).orElse(confirmed);
         if (slot.lost()) {
             return new Loss(
                     end.bytesSince(from),
-                    deed instanceof SlotOperation.Drop ? Loss.NONE.count() : Optional.empty(),
+                    operation instanceof SlotOperation.Drop ? Loss.NONE.count() : Optional.empty(),
                     "the server has removed the WAL");
         }
         if (!end.isAfter(confirmed)) {
             return Loss.NONE;
         }
         long bytes = end.isAfter(from) ? end.bytesSince(from) : 0;
-        if (slot.reader().isPresent()
+        if (slot.activePid().isPresent()
                 || !slot.logical()
-                || situation.publication().isEmpty()) {
-            String why = slot.reader().isPresent() ? "the slot is in use" : "its publication is not known";
+                || context.publication().isEmpty()) {
+            String why = slot.activePid().isPresent() ? "the slot is in use" : "its publication is not known";
             return new Loss(bytes, Optional.empty(), why);
         }
-        return count(situation, from, end, bytes, situation.publication().get());
+        return count(context, from, end, bytes, context.publication().get());
     }
 
-    private Loss count(SlotContext situation, Lsn from, Lsn end, long bytes, String publication) throws SQLException {
-        String prefix =
-                situation.reader().flatMap(SlotContext.Reader::messagePrefix).orElse("");
-        OffsetDateTime stored = situation
-                .reader()
-                .flatMap(SlotContext.Reader::offset)
+    private Loss count(SlotContext context, Lsn from, Lsn end, long bytes, String publication) throws SQLException {
+        String prefix = context.connector()
+                .flatMap(SlotContext.Connector::messagePrefix)
+                .orElse("");
+        OffsetDateTime stored = context.connector()
+                .flatMap(SlotContext.Connector::offset)
                 .flatMap(StoredOffset::time)
                 .map(time -> time.atOffset(ZoneOffset.UTC))
                 .orElse(OffsetDateTime.MAX);
-        Sql.execute(connection, "SET statement_timeout = '" + AT_MOST + "'");
+        Sql.execute(connection, "SET statement_timeout = '" + TIMEOUT + "'");
         try {
             Sql.RowMapper<Loss.Count> count =
-                    row -> new Loss.Count(row.getLong("events"), row.getLong("changes") >= MOST_CHANGES);
+                    row -> new Loss.Count(row.getLong("events"), row.getLong("changes") >= MAX_CHANGES);
             return new Loss(
                     bytes,
                     Sql.first(
@@ -178,7 +170,7 @@ public final class LossEstimator {
                             count,
                             name,
                             end.toString(),
-                            MOST_CHANGES,
+                            MAX_CHANGES,
                             publication,
                             from.toString(),
                             stored,
@@ -193,17 +185,14 @@ public final class LossEstimator {
         }
     }
 
-    /**
-     * A server that cannot decode the slot's WAL, such as one up to 17 after the publication was made anew, is no reason to
-     * leave the operator alone with that slot.
-     */
+    /** An undecodable slot, as after recreating a publication before PostgreSQL 18, must not prevent the operation. */
     private static String whyUncounted(SQLException failure) throws SQLException {
         String state = String.valueOf(failure.getSQLState());
         if (state.startsWith(CONNECTION_EXCEPTION) || SqlErrors.lacksPrivilege(failure)) {
             throw failure;
         }
         return state.equals(QUERY_CANCELED)
-                ? "reading it took longer than " + AT_MOST
+                ? "reading it took longer than " + TIMEOUT
                 : "the server cannot decode it: " + SqlErrors.firstLine(failure);
     }
 }

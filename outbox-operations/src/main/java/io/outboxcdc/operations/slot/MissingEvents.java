@@ -42,7 +42,7 @@ record MissingEvents(
     RemovedRecords.Counts removeDelivered(ReplayQueue queue) throws SQLException {
         queue.removeDiscarded();
         RemovedRecords.Counts counts =
-                removed.isPresent() ? removed.get().leaveOut(connection, queue) : RemovedRecords.Counts.NONE;
+                removed.isPresent() ? removed.get().skip(connection, queue) : RemovedRecords.Counts.NONE;
         PublishedIdTable.removeDelivered(queue);
         return counts;
     }

@@ -11,10 +11,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Transactions that have written and have not ended. A new slot is made only when all of them have, and gets nothing of what they
- * write. So they are waited for while the former slot is still there.
- *
- * @see <a href="https://www.postgresql.org/docs/current/view-pg-locks.html">The view pg_locks, which shows them to every role</a>
+ * Waits for open write transactions while the old slot still exists. A new slot would wait for them too, and miss their writes.
+ * Uses {@code pg_locks}, which every role can read.
  */
 public final class OpenTransactions {
 
@@ -30,21 +28,16 @@ public final class OpenTransactions {
 
     private OpenTransactions() {}
 
-    /**
-     * Waits for those that are open now.
-     *
-     * @param waiting told once whose they are, if they do not end soon
-     * @return whose have not ended in that time
-     */
+    /** Returns the owners of the transactions that outlast the wait. {@code waiting} is notified once if they do not end soon. */
     public static List<String> await(Connection connection, Duration atMost, Consumer<List<String>> waiting)
             throws SQLException, InterruptedException {
         long begin = System.nanoTime();
-        boolean told = false;
+        boolean notified = false;
         Map<String, String> open = read(connection);
         while (!open.isEmpty() && System.nanoTime() - begin < atMost.toNanos()) {
-            if (!told && System.nanoTime() - begin > SOON.toNanos()) {
+            if (!notified && System.nanoTime() - begin > SOON.toNanos()) {
                 waiting.accept(names(open));
-                told = true;
+                notified = true;
             }
             Thread.sleep(POLL_MILLIS);
             open.keySet().retainAll(read(connection).keySet());

@@ -15,8 +15,8 @@ import java.util.Map;
 final class PublishedIdTable {
 
     /**
-     * An event stays behind a missing one of its aggregate, which would else have the last word. A dead letter stays, since its row may
-     * have been corrected, and is no gap. An id that several rows have is one: its records do not tell whose they are.
+     * Events after a gap in their aggregate stay queued, so that the newest comes last. A dead letter stays, since its row may have
+     * been corrected, but is not a gap. An id that several rows share is a gap, because its records cannot be attributed.
      */
     private static final String DELIVERED = """
             id IN (
@@ -34,12 +34,12 @@ final class PublishedIdTable {
 
     private PublishedIdTable() {}
 
-    /** Makes the table and fills it, and returns the event topics that were read; in auto-commit mode. */
-    static List<String> load(Connection connection, PublishedIds arrivals, Instant since)
+    /** Fills the table, in auto-commit mode, and returns the event topics that were read. */
+    static List<String> load(Connection connection, PublishedIds publishedIds, Instant since)
             throws SQLException, InterruptedException {
         Sql.execute(connection, "DROP TABLE IF EXISTS pg_temp.arrived");
         createIfAbsent(connection);
-        List<String> topics = arrivals.since(since, batch -> {
+        List<String> topics = publishedIds.since(since, batch -> {
             // PostgreSQL text cannot hold NUL, so no row has such an id.
             List<Map.Entry<String, Boolean>> ids =
                     batch.stream().filter(id -> id.getKey().indexOf(0) < 0).toList();

@@ -1,11 +1,10 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.internal.state.Gap;
 import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.OffsetCheck;
+import io.outboxcdc.admin.model.Pipeline;
 
 import java.util.List;
-import java.util.Optional;
 
 /**
  * What decides whether and how a slot is recovered.
@@ -47,38 +46,45 @@ public record RecoveryFacts(
         INTERRUPTED
     }
 
-    /**
-     * Interprets a reading in which the offset was read before the server.
-     *
-     * @param offsetSystem the system identifier in the offset, which older offsets lack
-     */
-    static RecoveryFacts of(
-            SlotContext found, ConnectorStatus connector, String failure, Optional<String> offsetSystem) {
+    /** Interprets a reading in which the offset was read before the server. */
+    static RecoveryFacts of(Pipeline pipeline, SlotContext found, ConnectorStatus connector, String failure) {
         SlotStatus slot = found.slot()
                 .filter(each -> !each.lost())
-                .map(each -> each.reader().isPresent() ? SlotStatus.ACTIVE : SlotStatus.IDLE)
+                .map(each -> each.activePid().isPresent() ? SlotStatus.ACTIVE : SlotStatus.IDLE)
                 .orElse(SlotStatus.GONE);
-        Optional<StoredOffset> stored = found.reader().flatMap(SlotContext.Reader::offset);
-        Optional<Lsn> confirmed = found.slot().flatMap(SlotContext.Slot::confirmed);
+        // Without a timeline, an offset from before a promotion is not left to the task.
+        OffsetCheck check = found.offsetCheck(pipeline, 0);
         OffsetStatus offset;
         if (slot == SlotStatus.ACTIVE && connector == ConnectorStatus.RUNNING) {
             // Both positions are moving, so only a comparison with Kafka can show a gap.
-            offset = isAhead(found) ? OffsetStatus.OTHER_HISTORY : OffsetStatus.COVERED;
-        } else if (offsetSystem
-                .filter(id -> !id.equals(found.server().identifier()))
-                .isPresent()) {
+            offset = check.ahead().isPresent() ? OffsetStatus.OTHER_HISTORY : OffsetStatus.COVERED;
+        } else if (check.result() == OffsetCheck.Result.OTHER_SYSTEM) {
             offset = OffsetStatus.OTHER_SYSTEM;
-        } else if (isAhead(found) || failure.contains("OFFSET_OF_ANOTHER_SERVER")) {
+        } else if (check.ahead().isPresent() || failure.contains("OFFSET_OF_ANOTHER_SERVER")) {
             offset = OffsetStatus.OTHER_HISTORY;
         } else {
-            boolean covered = stored.isPresent()
-                    ? Gap.between(confirmed, stored).isEmpty()
-                    : confirmed.equals(found.server().registered());
-            offset = covered && slot != SlotStatus.GONE && GAP_CODES.stream().noneMatch(failure::contains)
+            // Without an offset, nothing shows that the registry's positions are from this server.
+            boolean comparable = check.offset().isPresent()
+                    || found.slot()
+                            .flatMap(Lsn::confirmed)
+                            .equals(found.server().registered());
+            offset = comparable
+                            && check.result() == OffsetCheck.Result.COVERED
+                            && GAP_CODES.stream().noneMatch(failure::contains)
                     ? OffsetStatus.COVERED
                     : OffsetStatus.GAP;
         }
-        return new RecoveryFacts(slot, offset, connector, found.server().owesEvents(), failure);
+        return new RecoveryFacts(slot, offset, connector, found.server().replayPending(), failure);
+    }
+
+    /**
+     * Whether a delivered event proves the delivery of all that committed before it. Never on another system, where commit
+     * timestamps are those of the restore.
+     */
+    boolean deliveryWasContiguous(boolean taskStopsAtGaps, boolean mayHavePassedGap) {
+        return (offset == OffsetStatus.GAP || offset == OffsetStatus.OTHER_HISTORY)
+                && taskStopsAtGaps
+                && !mayHavePassedGap;
     }
 
     RecoveryFacts withSlot(SlotStatus status) {
@@ -87,11 +93,5 @@ public record RecoveryFacts(
 
     RecoveryFacts withReplayPending() {
         return new RecoveryFacts(slot, offset, connector, true, failure);
-    }
-
-    private static boolean isAhead(SlotContext found) {
-        return found.delivered()
-                .filter(offset -> offset.isAfter(found.server().end()))
-                .isPresent();
     }
 }

@@ -6,7 +6,6 @@ import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
-import io.outboxcdc.operations.slot.RecoveryFacts.OffsetStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.verify.FindingSink;
@@ -33,14 +32,14 @@ public record RecoveryPlanner(
      * A plan with what it is based on.
      *
      * @param topics the event topics that were read
-     * @param redelivery the rehearsed replay, which is valid in the planner's database session
+     * @param replay the rehearsed replay, which is valid in the planner's database session
      */
     public record Planned(
-            SlotContext situation,
+            SlotContext context,
             RecoveryFacts facts,
             RecoveryPlan plan,
             List<String> topics,
-            Optional<SlotReplay> redelivery) {}
+            Optional<SlotReplay> replay) {}
 
     /** {@code stoppedByRecovery} says whether a stopped connector is the work of an unattended recovery. */
     public Planned plan(boolean stoppedByRecovery) throws SQLException, InterruptedException {
@@ -59,11 +58,11 @@ public record RecoveryPlanner(
     private Planned plan(boolean stoppedByRecovery, boolean mustReplay) throws SQLException, InterruptedException {
         SlotConnector connector = target.connector();
         SlotConnector.Status status = connector.status();
-        SlotContext.Reader reader = connector.read();
+        SlotContext.Connector reader = connector.read();
         SlotContext found = target.database(connection).read(Optional.of(reader));
         ConnectorStatus state =
                 stoppedByRecovery && reader.state().equals("STOPPED") ? ConnectorStatus.INTERRUPTED : status.state();
-        RecoveryFacts facts = RecoveryFacts.of(found, state, status.failure(), connector.offsetSystem());
+        RecoveryFacts facts = RecoveryFacts.of(target.scope().tables().pipeline(), found, state, status.failure());
         List<String> blockers = new ArrayList<>(SlotPreconditions.beforeRecovery(target.slot(), found));
         boolean looksHealthy =
                 blockers.isEmpty() && RecoveryPlan.of(facts, options).action() == RecoveryPlan.Action.NONE;
@@ -97,39 +96,37 @@ public record RecoveryPlanner(
         if (!(options.unattended() ? plan.refusals() : plan.blockers()).isEmpty()) {
             return new Planned(found, facts, plan, List.of(), Optional.empty());
         }
-        SlotReplay redelivery =
+        SlotReplay replay =
                 new SlotReplay(connection, target.slot(), found.server().oldestOpen(), tables, options.maxWritePause());
-        PublishedIds arrivals = new PublishedIds(
+        PublishedIds publishedIds = new PublishedIds(
                 target.scope().client(),
                 tables.narrow(connection, target.scope().topics()),
                 progress);
-        List<String> topics = redelivery.leaveOut(arrivals, options.start());
+        List<String> topics = replay.skip(publishedIds, options.start());
         if (!options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
-            Optional<Instant> offsetTime = found.reader()
-                    .flatMap(SlotContext.Reader::offset)
+            Optional<Instant> offsetTime = found.connector()
+                    .flatMap(SlotContext.Connector::offset)
                     .filter(offset ->
                             offset.committed().isPresent() && offset.processed().isPresent())
                     .flatMap(StoredOffset::time);
-            // After a restore from a dump, the commit timestamps are those of the restore.
-            boolean contiguous = facts.offset() == OffsetStatus.GAP || facts.offset() == OffsetStatus.OTHER_HISTORY;
-            redelivery.leaveOut(new RemovedRecords(
-                    cleanupByType(arrivals),
+            boolean contiguous = facts.deliveryWasContiguous(
+                    target.connector().stopsAtGaps(),
+                    target.database(connection).mayHavePassedGap());
+            replay.skip(new RemovedRecords(
+                    cleanupByType(publishedIds),
                     offsetTime,
                     contiguous,
                     options.removed().isPresent()));
         }
         return new Planned(
-                found,
-                facts,
-                plan.withRehearsal(redelivery.rehearse(options.start())),
-                topics,
-                Optional.of(redelivery));
+                found, facts, plan.withRehearsal(replay.rehearse(options.start())), topics, Optional.of(replay));
     }
 
-    private Map<String, TopicCleanup> cleanupByType(PublishedIds arrivals) throws SQLException, InterruptedException {
+    private Map<String, TopicCleanup> cleanupByType(PublishedIds publishedIds)
+            throws SQLException, InterruptedException {
         Map<String, Set<String>> routes = target.scope().tables().topicsByType(connection);
-        Map<String, TopicCleanup> byTopic =
-                arrivals.cleanup(routes.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
+        Map<String, TopicCleanup> byTopic = publishedIds.cleanup(
+                routes.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
         Map<String, TopicCleanup> byType = new HashMap<>();
         routes.forEach((type, topics) -> topics.forEach(
                 topic -> byType.merge(type, byTopic.getOrDefault(topic, TopicCleanup.NONE), TopicCleanup::or)));

@@ -53,7 +53,7 @@ public record RemovedRecords(
             WHERE NOT known""";
 
     /** Removes the skipped rows from the queue. */
-    Counts leaveOut(Connection connection, ReplayQueue queue) throws SQLException {
+    Counts skip(Connection connection, ReplayQueue queue) throws SQLException {
         if (cleanup.values().stream().allMatch(TopicCleanup.NONE::equals)) {
             return Counts.NONE;
         }

@@ -18,7 +18,12 @@ import java.util.function.Consumer;
 final class ReplayTransaction {
     private static final int LOCK_ATTEMPTS = 12;
     private static final int MAX_ROUNDS = 20;
+    private static final int MAX_SLOWER_ROUNDS = 3;
     private static final Duration SHORT_ROUND = Duration.ofMillis(200);
+
+    /** Not for an empty queue: the planner would rescan it for every row while the same statement fills it. */
+    private static final String NOT_QUEUED =
+            " AND NOT EXISTS (SELECT FROM %s AS queued WHERE queued.from_relid = event.tableoid AND queued.place = event.ctid)";
 
     private static final String AGGREGATE = "hashtextextended(ROW(aggregate_type, aggregate_id)::text, 0)";
 
@@ -91,7 +96,7 @@ final class ReplayTransaction {
         missing.selectCandidates(queue);
         // The tables were scanned at different times. Adding what the slot holds leaves no hole in the commit order.
         held.readNext(stream);
-        queue.select(order -> held.condition(queue, order.table()));
+        queue.select(order -> held.condition(order.table()) + NOT_QUEUED.formatted(queue.table()));
         keepsPosition = held.exceedsQueue(queue, true);
         PublishedIdTable.accountForSlot(connection, queue, keepsPosition);
         missing.removeDelivered(queue);
@@ -105,11 +110,12 @@ final class ReplayTransaction {
 
     private void catchUp() throws SQLException {
         long previous = Long.MAX_VALUE;
+        int slower = 0;
         for (int round = 0; round < MAX_ROUNDS; round++) {
             long start = System.nanoTime();
             replayNewRows();
             long took = System.nanoTime() - start;
-            if (took < SHORT_ROUND.toNanos() || took > previous) {
+            if (took < SHORT_ROUND.toNanos() || (took > previous && ++slower == MAX_SLOWER_ROUNDS)) {
                 return;
             }
             previous = took;
@@ -119,7 +125,7 @@ final class ReplayTransaction {
 
     private Lsn replayNewRows() throws SQLException {
         Lsn position = held.readNext(stream);
-        queue.select(order -> held.condition(queue, order.table()));
+        queue.select(order -> held.condition(order.table()));
         queue.load(Optional.empty());
         keepsPosition |= held.exceedsQueue(queue, false);
         if (keepsPosition) {

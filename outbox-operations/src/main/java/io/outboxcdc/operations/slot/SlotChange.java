@@ -1,10 +1,12 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.state.Gap;
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.operations.OperationException;
-import io.outboxcdc.operations.slot.SlotContext.Reader;
+import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.verify.PublishedIds;
@@ -29,7 +31,7 @@ public record SlotChange(
         DatabaseAddress address,
         String slot,
         OutboxTables tables,
-        Supplier<Optional<Reader>> connector) {
+        Supplier<Optional<Connector>> connector) {
     private static final Duration OPEN_TRANSACTIONS = Duration.ofMinutes(5);
 
     /** What the operation would lose, and why it must not be applied, if there is a reason. */
@@ -44,7 +46,7 @@ public record SlotChange(
             SlotReplay replay, Instant since, SlotReplay.Rehearsal rehearsal, Optional<List<String>> topics) {}
 
     /** The operation is a function, because the target of an advance defaults to the stored offset. */
-    public Plan plan(Optional<Reader> reader, Function<SlotContext, SlotOperation> request) throws SQLException {
+    public Plan plan(Optional<Connector> reader, Function<SlotContext, SlotOperation> request) throws SQLException {
         SlotContext found = database().read(reader);
         SlotOperation operation = request.apply(found);
         Loss loss = new LossEstimator(connection, slot).of(found, operation);
@@ -57,7 +59,7 @@ public record SlotChange(
         SlotReplay replay =
                 new SlotReplay(connection, slot, plan.found().server().oldestOpen(), tables, maxWritePause);
         Optional<List<String>> topics =
-                published.isEmpty() ? Optional.empty() : Optional.of(replay.leaveOut(published.get(), since));
+                published.isEmpty() ? Optional.empty() : Optional.of(replay.skip(published.get(), since));
         return new PlannedReplay(replay, since, replay.rehearse(since), topics);
     }
 
@@ -95,7 +97,7 @@ public record SlotChange(
         database.log(plan.operation(), plan.found(), plan.loss());
         if (replay.isEmpty()) {
             database.perform(plan.operation(), now, plan.loss());
-            return database.read(now.reader());
+            return database.read(now.connector());
         }
         progress.accept(
                 "Recreating the slot and replaying. If this is interrupted, keep the connector stopped and rerun the command.");
@@ -110,7 +112,7 @@ public record SlotChange(
             throw incomplete(slot, e, connector);
         }
         checkOffset(database, progress);
-        return database.read(now.reader());
+        return database.read(now.connector());
     }
 
     private SlotDatabase database() throws SQLException {
@@ -124,7 +126,7 @@ public record SlotChange(
                                 .toList());
     }
 
-    static OperationException incomplete(String slot, SQLException cause, Supplier<Optional<Reader>> connector) {
+    static OperationException incomplete(String slot, SQLException cause, Supplier<Optional<Connector>> connector) {
         return new OperationException(
                 "The recovery of slot " + slot + " is incomplete: " + SqlErrors.firstLine(cause) + resumed(connector)
                         + "\nThe events are still in the outbox. Keep the connector stopped and rerun the command.",
@@ -134,12 +136,10 @@ public record SlotChange(
     /** A connector that ran before the replay has an offset that the slot has passed. One that starts after it reads all of the replay. */
     private void checkOffset(SlotDatabase database, Consumer<String> progress) throws SQLException {
         // The slot is read first, because it never passes the offset of a running connector.
-        Optional<SlotContext.Slot> current = database.read(Optional.empty()).slot();
-        Optional<Reader> reader = connector.get();
+        Optional<ReplicationSlot> current = database.read(Optional.empty()).slot();
+        Optional<Connector> reader = connector.get();
         if (reader.isPresent()
-                && Gap.between(
-                                current.flatMap(SlotContext.Slot::confirmed),
-                                reader.get().offset())
+                && Gap.between(current.flatMap(Lsn::confirmed), reader.get().offset())
                         .isPresent()) {
             throw new OperationException(
                     "Connector " + reader.get().name() + " ran during the recovery and stored a stale offset. "
@@ -152,7 +152,7 @@ public record SlotChange(
                                         + " was resumed by something else. The replay is complete, and the connector will deliver it."));
     }
 
-    private static String resumed(Supplier<Optional<Reader>> connector) {
+    private static String resumed(Supplier<Optional<Connector>> connector) {
         try {
             return connector
                     .get()

@@ -51,14 +51,14 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
                 ConnectorStatus.RUNNING, status.at("/tasks/0/state").asText().equals("RUNNING"), "");
     }
 
-    /** The system identifier of the server that the offset is from, if the offset records it. */
-    Optional<String> offsetSystem() {
-        return client.offsets(name).findValuesAsText("outbox_system_id").stream()
-                .findFirst();
+    /** Whether the offset was stored by a task that checks continuity, and does not let the slot lead. */
+    boolean stopsAtGaps() {
+        JsonNode offsets = client.offsets(name);
+        return offsets.findValue("outbox_system_id") != null && offsets.findValue("outbox_slot_may_lead") == null;
     }
 
     /** The connector's current state and offset. */
-    public SlotContext.Reader read() {
+    public SlotContext.Connector read() {
         Reading<Map<String, ConnectorFacts>> reading = newReader.get().read();
         ConnectorFacts found = reading.value()
                 .orElseThrow(() -> new OperationException(reading.reason().orElse("") + "."))
@@ -70,7 +70,7 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
                 .value()
                 .orElseThrow(() -> new OperationException("Cannot read the offset of connector " + name + ": "
                         + found.offset().reason().orElse("") + "."));
-        return SlotContext.Reader.of(found, offset);
+        return SlotContext.Connector.of(found, offset);
     }
 
     private OperationException missing() {

@@ -74,11 +74,10 @@ final class SlotContents implements SlotStream.Listener {
         return position;
     }
 
-    /** Selects the table's rows with these ids through its index, except those that are queued or were replayed by this transaction. */
-    String condition(ReplayQueue queue, MappedTable table) {
-        return ("event.%s = ANY (ARRAY(SELECT raw::%s FROM held WHERE target = %s)) AND event.xmin <> pg_current_xact_id()::xid"
-                        + " AND NOT EXISTS (SELECT FROM %s AS queued WHERE queued.from_relid = event.tableoid AND queued.place = event.ctid)")
-                .formatted(table.sql(ColumnRole.ID), idTypes.get(table.id()), tables.indexOf(table), queue.table());
+    /** Selects the table's rows with these ids through its index, except those that were replayed by this transaction. */
+    String condition(MappedTable table) {
+        return "event.%s = ANY (ARRAY(SELECT raw::%s FROM held WHERE target = %s)) AND event.xmin <> pg_current_xact_id()::xid"
+                .formatted(table.sql(ColumnRole.ID), idTypes.get(table.id()), tables.indexOf(table));
     }
 
     /**

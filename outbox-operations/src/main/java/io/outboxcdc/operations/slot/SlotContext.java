@@ -1,7 +1,10 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.OffsetCheck;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
 
@@ -9,56 +12,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * What a command finds before it does anything.
- *
- * @param slot empty when there is none of that name
- * @param reader the connector that reads the slot; empty when the operator says that there is none
- */
-public record SlotContext(Server server, Optional<Slot> slot, Optional<Reader> reader) {
+/** A slot with its server and connector. The slot may be missing, and the operator may state that there is no connector. */
+public record SlotContext(Server server, Optional<ReplicationSlot> slot, Optional<Connector> connector) {
 
     /**
      * The server.
      *
-     * @param identifier of {@code pg_control_system}: a restored or another server has another one
-     * @param database the one that is connected to
-     * @param end how far the WAL is on disk
-     * @param oldestOpen the first transaction that had not ended; all with a lower number had
-     * @param mayRegister whether this login may change {@code outbox_slot}
-     * @param prepared transactions that were prepared more than a minute ago and have not ended; a new slot waits for them
-     * @param publication what {@code outbox_slot} says that the slot reads
-     * @param registered where the slot stood when it was put into {@code outbox_slot}
-     * @param owesEvents whether {@code outbox_slot} says that events of an earlier fault have to be sent again
+     * @param identifier the system identifier
+     * @param end the flushed end of the WAL
+     * @param oldestOpen the oldest open transaction
+     * @param mayRegister whether this login may update {@code outbox_slot}
+     * @param prepared transactions prepared over a minute ago, which would block a new slot
      */
     public record Server(
             String identifier,
             String database,
             boolean standby,
-            int majorVersion,
+
             Lsn end,
             long oldestOpen,
             boolean mayRegister,
             List<String> prepared,
-            Optional<String> publication,
-            Optional<Lsn> registered,
-            boolean owesEvents) {}
+            Optional<SlotRegistration> registration) {
 
-    /**
-     * The slot.
-     *
-     * @param reader the process that holds it
-     * @param lost whether it can never be read again
-     * @param copy whether it is a standby's copy of the primary's slot
-     */
-    public record Slot(
-            boolean logical,
-            String database,
-            Optional<Integer> reader,
-            boolean lost,
-            boolean failover,
-            boolean copy,
-            Optional<Lsn> restart,
-            Optional<Lsn> confirmed) {}
+        public Optional<Lsn> registered() {
+            return registration.map(SlotRegistration::position);
+        }
+
+        boolean replayPending() {
+            return registration.filter(SlotRegistration::replayPending).isPresent();
+        }
+    }
 
     /**
      * The connector.
@@ -67,7 +51,7 @@ public record SlotContext(Server server, Optional<Slot> slot, Optional<Reader> r
      * @param database the database that it names; empty where a config provider fills it in
      * @param messagePrefix the prefix of messages that are events, when it has one
      */
-    public record Reader(
+    public record Connector(
             String name,
             String state,
             int tasks,
@@ -82,10 +66,9 @@ public record SlotContext(Server server, Optional<Slot> slot, Optional<Reader> r
 
         private static final String DEFAULT_PUBLICATION = "dbz_publication";
 
-        /** A connector as its cluster shows it, with the offset that was read. */
-        public static Reader of(ConnectorFacts found, Optional<StoredOffset> offset) {
+        public static Connector of(ConnectorFacts found, Optional<StoredOffset> offset) {
             Map<String, String> config = found.config();
-            return new Reader(
+            return new Connector(
                     found.name(),
                     found.state(),
                     found.tasks().size(),
@@ -98,12 +81,10 @@ public record SlotContext(Server server, Optional<Slot> slot, Optional<Reader> r
                     offset);
         }
 
-        /** The slot that a configuration names. */
         public static String slot(Map<String, String> config) {
             return config.getOrDefault("slot.name", DEFAULT_SLOT).trim();
         }
 
-        /** The publication that a configuration names. */
         public static String publication(Map<String, String> config) {
             return config.getOrDefault("publication.name", DEFAULT_PUBLICATION).trim();
         }
@@ -118,13 +99,25 @@ public record SlotContext(Server server, Optional<Slot> slot, Optional<Reader> r
         }
     }
 
-    /** Up to here Kafka is known to have everything; empty when nobody can tell. */
+    /** The position up to which Kafka has every event, if known. */
     public Optional<Lsn> delivered() {
-        return reader.flatMap(Reader::delivered);
+        return connector.flatMap(Connector::delivered);
     }
 
     /** The publication that the slot's events go through. */
     public Optional<String> publication() {
-        return reader.flatMap(Reader::publication).or(server::publication);
+        return connector
+                .flatMap(Connector::publication)
+                .or(() -> server.registration().map(SlotRegistration::publication));
+    }
+
+    /** An unknown timeline is 0. */
+    public OffsetCheck offsetCheck(Pipeline pipeline, int timeline) {
+        return new OffsetCheck(
+                pipeline,
+                slot,
+                server.registration(),
+                connector.flatMap(Connector::offset),
+                new OffsetCheck.History(server.identifier(), timeline, server.end()));
     }
 }

@@ -1,12 +1,12 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.slot.SlotContext.Server;
-import io.outboxcdc.operations.slot.SlotContext.Slot;
-import io.outboxcdc.operations.slot.SlotRegistry.Registration;
 import io.outboxcdc.operations.table.OutboxTables;
 
 import java.sql.Connection;
@@ -15,13 +15,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A slot in its database. The login needs REPLICATION, as {@code outbox_cdc} has; to make a slot anew or to give up events it has to
- * be a member of {@code outbox_owner} too, or a superuser. Not thread-safe.
- */
+/** Reads and changes a slot. The login needs REPLICATION, and to recreate the slot or skip events, the outbox owner's privileges. */
 public final class SlotDatabase {
 
-    /** The prefix of the messages that tell in the WAL what was done; no connector of ours takes it. */
+    /** The prefix of audit messages in the WAL, which the connector ignores. */
     public static final String LOG_PREFIX = "outbox-operator";
 
     private static final int FAILOVER_SINCE = 17;
@@ -36,18 +33,23 @@ public final class SlotDatabase {
                     AS prepared
             """;
 
+    /** Older scripts have no {@code delivered_at}, so there every logged operation counts. */
+    private static final String NO_GAP_PASSED = """
+            SELECT NOT EXISTS (SELECT FROM %s AS log WHERE log.slot_name = registry.slot_name AND action IN ('advance', 'recreate')
+                AND logged_at > registered_at AND logged_at < coalesce((to_jsonb(registry) ->> 'delivered_at')::timestamptz, 'infinity'))
+            FROM %s AS registry WHERE slot_name = ?""";
+
     private final Connection connection;
     private final String name;
     private final int version;
     private final List<TableId> outboxes;
     private final SlotRegistry registry;
 
-    /** The slot {@code name}, over a connection in auto-commit mode. */
+    /** For {@code public.outbox}, over a connection in auto-commit mode. */
     public SlotDatabase(Connection connection, String name) throws SQLException {
         this(connection, name, List.of(OutboxTables.DEFAULT_TABLE));
     }
 
-    /** The same for a slot that reads these tables instead of {@code public.outbox}. */
     public SlotDatabase(Connection connection, String name, List<TableId> outboxes) throws SQLException {
         this.outboxes = outboxes;
         this.registry = SlotRegistry.of(connection, name, outboxes);
@@ -56,23 +58,21 @@ public final class SlotDatabase {
         this.version = connection.getMetaData().getDatabaseMajorVersion();
     }
 
-    /** The slot and its server as they are now. */
-    public SlotContext read(Optional<SlotContext.Reader> reader) throws SQLException {
-        return new SlotContext(server(), slot(), reader);
+    public SlotContext read(Optional<SlotContext.Connector> reader) throws SQLException {
+        return new SlotContext(server(), new CatalogReader(connection).slot(name), reader);
     }
 
-    /** Writes what is about to be done into the WAL and, where {@code sql/} has made it, into {@code outbox_slot_log}. */
-    public void log(SlotOperation deed, SlotContext situation, Loss loss) throws SQLException {
+    /** Records the operation in the WAL, and in {@code outbox_slot_log} if that exists. */
+    public void log(SlotOperation operation, SlotContext context, Loss loss) throws SQLException {
         log(
-                deed.word(),
-                situation,
-                deed instanceof SlotOperation.Advance advance ? Optional.of(advance.to()) : Optional.empty(),
+                operation.command(),
+                context,
+                operation instanceof SlotOperation.Advance advance ? Optional.of(advance.to()) : Optional.empty(),
                 loss);
     }
 
-    void log(String action, SlotContext situation, Optional<Lsn> target, Loss loss) throws SQLException {
-        String from =
-                situation.slot().flatMap(Slot::confirmed).map(Lsn::toString).orElse(null);
+    void log(String action, SlotContext context, Optional<Lsn> target, Loss loss) throws SQLException {
+        String from = context.slot().flatMap(Lsn::confirmed).map(Lsn::toString).orElse(null);
         String to = target.map(Lsn::toString).orElse(null);
         Sql.execute(
                 connection,
@@ -119,6 +119,22 @@ public final class SlotDatabase {
         return false;
     }
 
+    /** Whether the connector may have streamed after a manual advance or recreation that no replay has repaired. True without an audit log. */
+    public boolean mayHavePassedGap() throws SQLException {
+        for (TableId outbox : outboxes) {
+            TableId log = Sql.related(outbox, "slot_log");
+            if (!Sql.exists(connection, log, "to_lsn")
+                    || !Sql.isTrue(
+                            connection,
+                            NO_GAP_PASSED.formatted(
+                                    log.sql(), Sql.related(outbox, "slot").sql()),
+                            name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     void recordUnattendedStop(boolean stopped) throws SQLException {
         if (hasUnattendedStop() != stopped) {
             log(stopped ? "stop" : "resume", read(Optional.empty()), Optional.empty(), Loss.NONE);
@@ -130,24 +146,24 @@ public final class SlotDatabase {
         registry.register(publication);
     }
 
-    /** Does it. While events have to be sent again, upkeep is kept from removing them. */
-    public void perform(SlotOperation deed, SlotContext situation, Loss loss) throws SQLException {
-        if (deed instanceof SlotOperation.Advance advance) {
+    /** Applies the operation, and suspends retention if it skips events. */
+    public void perform(SlotOperation operation, SlotContext context, Loss loss) throws SQLException {
+        if (operation instanceof SlotOperation.Advance advance) {
             if (!loss.isNone()) {
                 registry.markReplayPending();
             }
             advance(advance.to());
             return;
         }
-        // Whoever may only drop it leaves that to upkeep, which sees that the slot is gone, or another one.
-        if (deed instanceof SlotOperation.Recreate || situation.server().mayRegister()) {
+        // If this role cannot, maintenance notices the missing slot itself.
+        if (operation instanceof SlotOperation.Recreate || context.server().mayRegister()) {
             registry.markReplayPending();
         }
-        if (situation.slot().isPresent()) {
+        if (context.slot().isPresent()) {
             Sql.execute(connection, "SELECT pg_drop_replication_slot(?)", name);
         }
-        if (deed instanceof SlotOperation.Recreate) {
-            boolean failover = situation.slot().map(Slot::failover).orElse(true);
+        if (operation instanceof SlotOperation.Recreate) {
+            boolean failover = context.slot().map(ReplicationSlot::failover).orElse(true);
             Sql.execute(
                     connection,
                     "SELECT pg_create_logical_replication_slot(?, 'pgoutput'"
@@ -156,7 +172,7 @@ public final class SlotDatabase {
         }
     }
 
-    /** In one transaction with a note for upkeep, which takes a slot that moves without a reader for one that gives events up. */
+    /** Updates the registry in the same transaction, because maintenance treats an idle slot that moves as having skipped events. */
     private void advance(Lsn to) throws SQLException {
         connection.setAutoCommit(false);
         try {
@@ -175,8 +191,8 @@ public final class SlotDatabase {
 
     private Server server() throws SQLException {
 
-        Optional<Registration> registration =
-                registry.read().stream().max(Comparator.comparing(Registration::replayPending));
+        Optional<SlotRegistration> registration =
+                registry.read().stream().max(Comparator.comparing(SlotRegistration::replayPending));
         return Sql.first(
                         connection,
                         SERVER,
@@ -184,28 +200,11 @@ public final class SlotDatabase {
                                 row.getString("identifier"),
                                 row.getString("database"),
                                 row.getBoolean("standby"),
-                                version,
                                 Lsn.parse(row.getString("wal_end")),
                                 row.getLong("oldest_open"),
                                 registry.isWritable(),
                                 List.of((String[]) row.getArray("prepared").getArray()),
-                                registration.map(Registration::publication),
-                                registration.map(Registration::at),
-                                registration.filter(Registration::replayPending).isPresent()))
+                                registration))
                 .orElseThrow();
-    }
-
-    private Optional<Slot> slot() throws SQLException {
-        return new CatalogReader(connection)
-                .slot(name)
-                .map(slot -> new Slot(
-                        slot.logical(),
-                        slot.database(),
-                        slot.activePid(),
-                        slot.lost(),
-                        slot.failover(),
-                        slot.synced(),
-                        slot.restart().map(lsn -> new Lsn(lsn.asLong())),
-                        slot.confirmed().map(lsn -> new Lsn(lsn.asLong()))));
     }
 }

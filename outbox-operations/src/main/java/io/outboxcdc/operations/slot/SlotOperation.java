@@ -5,7 +5,7 @@ import io.outboxcdc.admin.internal.state.Lsn;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What an operator wants done to a slot. */
+/** A manual change to a slot. */
 public sealed interface SlotOperation {
 
     /** Moves the slot to a position; what lies before it is never delivered. */
@@ -14,15 +14,11 @@ public sealed interface SlotOperation {
     /** Removes the slot. */
     record Drop() implements SlotOperation {}
 
-    /**
-     * Removes the slot, if it is there, and makes it anew at the end of the WAL.
-     *
-     * @param sendAgainSince events that were written since then are sent again; empty for none
-     */
-    record Recreate(Optional<Instant> sendAgainSince) implements SlotOperation {}
+    /** Drops the slot if it exists, creates it at the end of the WAL, and optionally replays the events since a time. */
+    record Recreate(Optional<Instant> replaySince) implements SlotOperation {}
 
-    /** As the command line calls it. */
-    default String word() {
+    /** The subcommand's name. */
+    default String command() {
         if (this instanceof Advance) {
             return "advance";
         }

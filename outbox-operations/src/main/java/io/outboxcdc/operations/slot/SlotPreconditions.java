@@ -1,14 +1,14 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.operations.slot.SlotContext.Reader;
-import io.outboxcdc.operations.slot.SlotContext.Slot;
+import io.outboxcdc.operations.slot.SlotContext.Connector;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Why a deed is refused. All reasons at once; each says what was found and what to do. */
+/** Collects all reasons to refuse a slot operation, each with its fix. */
 public final class SlotPreconditions {
 
     public static final String SNAPSHOT =
@@ -16,132 +16,128 @@ public final class SlotPreconditions {
                     + " Set snapshot.mode=no_data first.";
 
     private final String name;
-    private final SlotContext situation;
+    private final SlotContext context;
     private final List<String> problems = new ArrayList<>();
 
-    private SlotPreconditions(String name, SlotContext situation) {
+    private SlotPreconditions(String name, SlotContext context) {
         this.name = name;
-        this.situation = situation;
+        this.context = context;
     }
 
-    /** The problems of a deed to the slot {@code name}; none when it may be done. */
-    public static List<String> problems(String name, SlotContext situation, SlotOperation deed, Loss loss) {
-        List<String> problems = new ArrayList<>(ofTarget(name, situation, deed, loss));
-        if (situation.slot().map(Slot::logical).orElse(true)) {
-            offsetAhead(situation).ifPresent(problems::add);
-            problems.addAll(unlessIdle(name, situation));
-            if (deed instanceof SlotOperation.Recreate) {
-                situation
-                        .delivered()
+    /** Empty if the operation may be applied. */
+    public static List<String> problems(String name, SlotContext context, SlotOperation operation, Loss loss) {
+        List<String> problems = new ArrayList<>(ofTarget(name, context, operation, loss));
+        if (context.slot().map(ReplicationSlot::logical).orElse(true)) {
+            offsetAhead(context).ifPresent(problems::add);
+            problems.addAll(unlessIdle(name, context));
+            if (operation instanceof SlotOperation.Recreate) {
+                context.delivered()
                         .ifPresent(offset ->
-                                problems.add(staleOffset(situation, offset, "which is invalid for a new slot")));
+                                problems.add(staleOffset(context, offset, "which is invalid for a new slot")));
             }
         }
         return problems;
     }
 
     /** The problems that {@code slot recover} does not solve by stopping the connector and deleting its offsets. */
-    static List<String> beforeRecovery(String name, SlotContext situation) {
-        return ofTarget(name, situation, new SlotOperation.Recreate(Optional.empty()), Loss.NONE);
+    static List<String> beforeRecovery(String name, SlotContext context) {
+        return ofTarget(name, context, new SlotOperation.Recreate(Optional.empty()), Loss.NONE);
     }
 
     /** Empty if the connector is stopped and no client holds the slot. */
-    static List<String> unlessIdle(String name, SlotContext situation) {
+    static List<String> unlessIdle(String name, SlotContext context) {
         List<String> problems = new ArrayList<>();
-        situation
-                .reader()
+        context.connector()
                 .filter(reader -> !reader.isStopped())
                 .ifPresent(reader -> problems.add("connector " + reader.name() + " is " + reader.state() + " with "
                         + reader.tasks() + " task(s). " + howToStop(reader)));
-        situation
-                .slot()
-                .flatMap(Slot::reader)
+        context.slot()
+                .flatMap(ReplicationSlot::activePid)
                 .ifPresent(pid -> problems.add("slot " + name + " is in use by process " + pid
                         + ". Stop that client. A dead client is disconnected after wal_sender_timeout, or by SELECT"
                         + " pg_terminate_backend(" + pid + ")."));
         return problems;
     }
 
-    private static List<String> ofTarget(String name, SlotContext situation, SlotOperation deed, Loss loss) {
-        if (situation.slot().filter(slot -> !slot.logical()).isPresent()) {
+    private static List<String> ofTarget(String name, SlotContext context, SlotOperation operation, Loss loss) {
+        if (context.slot().filter(slot -> !slot.logical()).isPresent()) {
             return List.of("slot " + name
                     + " is a physical slot, which belongs to a standby. Start the standby, or if it is gone for good: SELECT pg_drop_replication_slot('"
                     + name + "')");
         }
-        SlotPreconditions guards = new SlotPreconditions(name, situation);
+        SlotPreconditions guards = new SlotPreconditions(name, context);
         guards.server();
-        situation.reader().ifPresent(guards::reader);
-        guards.slot(deed);
-        if (deed instanceof SlotOperation.Advance advance) {
+        context.connector().ifPresent(guards::reader);
+        guards.slot(operation);
+        if (operation instanceof SlotOperation.Advance advance) {
             guards.advance(advance.to());
-            if (!loss.isNone() && situation.server().registered().isPresent()) {
+            if (!loss.isNone() && context.server().registered().isPresent()) {
                 guards.registry();
             }
         }
-        if (deed instanceof SlotOperation.Recreate recreate) {
+        if (operation instanceof SlotOperation.Recreate recreate) {
             guards.recreate(recreate);
             guards.registry();
         }
         return List.copyOf(guards.problems);
     }
 
-    static String howToStop(Reader reader) {
+    static String howToStop(Connector reader) {
         return "Stop it with PUT /connectors/" + reader.name()
                 + "/stop. Strimzi undoes that: set spec.state: stopped on the KafkaConnector instead.";
     }
 
     private void server() {
-        if (situation.server().standby()) {
+        if (context.server().standby()) {
             problems.add("the server is a standby, and its slots are copies. Connect to the primary.");
         }
     }
 
-    private void reader(Reader reader) {
+    private void reader(Connector reader) {
         if (!reader.slot().equals(name)) {
             problems.add("connector " + reader.name() + " reads slot " + reader.slot() + ", not " + name
                     + ". Check --connector.");
         }
-        String database = situation.server().database();
+        String database = context.server().database();
         reader.database()
                 .filter(named -> !named.equals(database))
                 .ifPresent(named -> problems.add("connector " + reader.name() + " reads database " + named + ", not "
                         + database + ". Check --connector and --jdbc-url."));
     }
 
-    private static Optional<String> offsetAhead(SlotContext situation) {
-        return situation
-                .reader()
+    private static Optional<String> offsetAhead(SlotContext context) {
+        return context.connector()
                 .flatMap(reader -> reader.delivered()
-                        .filter(offset -> offset.isAfter(situation.server().end()))
+                        .filter(offset -> offset.isAfter(context.server().end()))
                         .map(offset -> "connector " + reader.name() + " has stored offset " + offset
                                 + ", and the WAL of this server ends at "
-                                + situation.server().end()
+                                + context.server().end()
                                 + ": it reads another server, or this one was restored. After a restore, run outboxctl slot recover, or delete the offset: DELETE"
                                 + " /connectors/" + reader.name() + "/offsets"));
     }
 
-    private void slot(SlotOperation deed) {
-        Optional<Slot> found = situation.slot();
+    private void slot(SlotOperation operation) {
+        Optional<ReplicationSlot> found = context.slot();
         if (found.isEmpty()) {
-            if (!(deed instanceof SlotOperation.Recreate)) {
+            if (!(operation instanceof SlotOperation.Recreate)) {
                 problems.add(
                         "there is no slot " + name + " on this server. SELECT * FROM pg_replication_slots shows all.");
             }
             return;
         }
-        Slot slot = found.get();
-        if (!slot.database().equals(situation.server().database())) {
+        ReplicationSlot slot = found.get();
+        if (!slot.database().equals(context.server().database())) {
             problems.add("slot " + name + " belongs to database " + slot.database() + ", not to "
-                    + situation.server().database() + ". Connect to that one.");
+                    + context.server().database() + ". Connect to that one.");
         }
 
-        if (slot.copy()) {
+        if (slot.synced()) {
             problems.add("slot " + name + " is synchronized from the primary. Run the command there.");
         }
     }
 
     private void advance(Lsn to) {
-        Optional<Slot> slot = situation.slot();
+        Optional<ReplicationSlot> slot = context.slot();
         if (slot.isEmpty()) {
             return;
         }
@@ -149,46 +145,45 @@ public final class SlotPreconditions {
             problems.add("slot " + name + " is lost and cannot be moved. Run outboxctl slot recover.");
             return;
         }
-        Lsn confirmed = slot.get().confirmed().orElse(to);
+        Lsn confirmed = Lsn.confirmed(slot.get()).orElse(to);
         if (to.equals(confirmed)) {
             problems.add("slot " + name + " is at " + to + " already: there is nothing to do.");
         } else if (!to.isAfter(confirmed)) {
             problems.add(
                     "slot " + name + " has confirmed " + confirmed + " already, and cannot go back to " + to + ".");
         }
-        if (to.isAfter(situation.server().end())) {
+        if (to.isAfter(context.server().end())) {
             problems.add(
-                    "the WAL ends at " + situation.server().end() + ", before " + to + ". Choose an earlier position.");
+                    "the WAL ends at " + context.server().end() + ", before " + to + ". Choose an earlier position.");
         }
-        situation
-                .delivered()
+        context.delivered()
                 .filter(to::isAfter)
-                .ifPresent(offset -> problems.add(staleOffset(situation, offset, "which is before the target")));
+                .ifPresent(offset -> problems.add(staleOffset(context, offset, "which is before the target")));
     }
 
-    private void recreate(SlotOperation.Recreate deed) {
-        if (!situation.server().prepared().isEmpty()) {
+    private void recreate(SlotOperation.Recreate operation) {
+        if (!context.server().prepared().isEmpty()) {
             problems.add("these prepared transactions would block the creation of a slot: "
-                    + String.join(", ", situation.server().prepared())
+                    + String.join(", ", context.server().prepared())
                     + ". End each in its database: COMMIT PREPARED or ROLLBACK PREPARED.");
         }
-        if (deed.sendAgainSince().isPresent() && situation.publication().isEmpty()) {
+        if (operation.replaySince().isPresent() && context.publication().isEmpty()) {
             problems.add("the publication of slot " + name + " is unknown. Pass --connect-url.");
         }
     }
 
-    /** Upkeep would take the events that are to be sent again for delivered ones. */
+    /** Without the registry update, retention would treat skipped events as delivered. */
     private void registry() {
-        if (!situation.server().mayRegister()) {
+        if (!context.server().mayRegister()) {
             problems.add(
                     "this role cannot update the slot registry (outbox_slot), which protects undelivered rows from retention. Log in"
                             + " as a member of the outbox's owner role with REPLICATION, or as a superuser.");
         }
     }
 
-    /** A connector that finds its slot beyond its offset fails, or skips in silence: both were seen. */
-    private static String staleOffset(SlotContext situation, Lsn offset, String why) {
-        String connector = situation.reader().map(Reader::name).orElse("");
+    /** A connector whose slot is past its offset fails or silently skips events. */
+    private static String staleOffset(SlotContext context, Lsn offset, String why) {
+        String connector = context.connector().map(Connector::name).orElse("");
         return "Kafka Connect stores offset " + offset + " for connector " + connector + ", " + why
                 + ": at its next start the connector would fail or silently skip events. Delete it while the connector is"
                 + " stopped: DELETE /connectors/" + connector + "/offsets";

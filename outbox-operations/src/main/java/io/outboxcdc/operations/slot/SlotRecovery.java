@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryPlan.Action;
@@ -70,7 +71,7 @@ public final class SlotRecovery {
             if (status.taskRuns()
                     && database.read(Optional.empty())
                             .slot()
-                            .flatMap(SlotContext.Slot::reader)
+                            .flatMap(ReplicationSlot::activePid)
                             .isPresent()) {
                 return true;
             }
@@ -84,15 +85,15 @@ public final class SlotRecovery {
         SlotChange.refuse(slot, plan.refusals());
         Loss loss =
                 plan.losses().isEmpty() ? Loss.NONE : new Loss(0, Optional.empty(), String.join("; ", plan.losses()));
-        String publication = planned.situation().publication().orElseThrow();
+        String publication = planned.context().publication().orElseThrow();
         if (plan.action() == Action.RECREATE) {
-            recreateSlot(planned.situation(), loss);
+            recreateSlot(planned.context(), loss);
         } else {
-            database.log("replay", planned.situation(), Optional.empty(), loss);
+            database.log("replay", planned.context(), Optional.empty(), loss);
         }
         SlotReplay.Result result;
         try {
-            result = planned.redelivery()
+            result = planned.replay()
                     .orElseThrow()
                     .perform(
                             plan.options().start(),
@@ -104,7 +105,7 @@ public final class SlotRecovery {
         }
         progress.accept(result.summary());
         // Until now, the old offset has kept a resumed task from reading past the gap.
-        SlotContext.Reader reader = connector.read();
+        SlotContext.Connector reader = connector.read();
         if (!reader.isStopped()) {
             throw new OperationException("Connector " + reader.name() + " was resumed during the recovery. "
                     + SlotPreconditions.howToStop(reader) + " Then rerun the command.");

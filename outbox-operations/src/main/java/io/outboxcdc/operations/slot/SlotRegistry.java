@@ -1,7 +1,8 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.read.SlotRegistrations;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.model.TableId;
 
 import java.sql.Connection;
@@ -12,10 +13,9 @@ import java.util.List;
 /**
  * A slot's rows in the {@code <outbox>_slot} tables, by which retention decides what it may delete.
  *
- * @param tables quoted names; outboxes that our scripts did not install have none
+ * @param outboxes only those that our scripts installed, since others have no registry
  */
-public record SlotRegistry(Connection connection, String slot, List<String> tables) {
-    record Registration(String publication, Lsn at, boolean replayPending) {}
+public record SlotRegistry(Connection connection, String slot, List<TableId> outboxes) {
 
     /** Registers the slot as {@code 50_grants.sql} does. */
     private static final String REGISTER = """
@@ -29,31 +29,29 @@ public record SlotRegistry(Connection connection, String slot, List<String> tabl
             "SELECT has_column_privilege(attrelid, attnum, 'UPDATE') FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'unread_lsn'";
 
     static SlotRegistry of(Connection connection, String slot, List<TableId> outboxes) throws SQLException {
-        List<String> tables = new ArrayList<>();
+        List<TableId> tables = new ArrayList<>();
         for (TableId outbox : outboxes) {
             TableId table = Sql.related(outbox, "slot");
             if (Sql.exists(connection, table, "registered_lsn")) {
-                tables.add(table.sql());
+                tables.add(outbox);
             }
         }
         return new SlotRegistry(connection, slot, tables);
     }
 
-    List<Registration> read() throws SQLException {
-        List<Registration> all = new ArrayList<>();
-        for (String table : tables) {
-            all.addAll(Sql.list(
-                    connection,
-                    "SELECT publication_name, registered_lsn::text, (to_jsonb(r) ->> 'owes_events')::boolean FROM "
-                            + table + " AS r WHERE slot_name = ?",
-                    row -> new Registration(row.getString(1), Lsn.parse(row.getString(2)), row.getBoolean(3)),
-                    slot));
+    List<SlotRegistration> read() throws SQLException {
+        List<SlotRegistration> all = new ArrayList<>();
+        for (TableId outbox : outboxes) {
+            // An unreadable registry must fail, because it may record a pending replay.
+            Sql.execute(
+                    connection, "SELECT * FROM " + Sql.related(outbox, "slot").sql() + " LIMIT 0");
+            SlotRegistrations.read(connection, outbox, slot).ifPresent(all::add);
         }
         return all;
     }
 
     boolean isWritable() throws SQLException {
-        for (String table : tables) {
+        for (String table : tables()) {
             if (!Sql.isTrue(connection, "SELECT has_table_privilege(?, 'UPDATE')", table)) {
                 return false;
             }
@@ -63,14 +61,14 @@ public record SlotRegistry(Connection connection, String slot, List<String> tabl
 
     /** Stops retention until the slot is registered again. */
     void markReplayPending() throws SQLException {
-        for (String table : tables) {
+        for (String table : tables()) {
             Sql.execute(connection, "UPDATE " + table + " SET owes_events = true WHERE slot_name = ?", slot);
         }
     }
 
     /** Without this, retention assumes that a slot which moved without a reader has skipped events. */
     void noteAdvance() throws SQLException {
-        for (String table : tables) {
+        for (String table : tables()) {
             if (Sql.isTrue(connection, MAY_NOTE_ADVANCE, table)) {
                 Sql.execute(connection, "UPDATE " + table + " SET unread_lsn = NULL WHERE slot_name = ?", slot);
             }
@@ -78,8 +76,14 @@ public record SlotRegistry(Connection connection, String slot, List<String> tabl
     }
 
     void register(String publication) throws SQLException {
-        for (String table : tables) {
+        for (String table : tables()) {
             Sql.execute(connection, REGISTER.formatted(table), publication, slot);
         }
+    }
+
+    private List<String> tables() {
+        return outboxes.stream()
+                .map(outbox -> Sql.related(outbox, "slot").sql())
+                .toList();
     }
 }

@@ -65,12 +65,12 @@ public final class SlotReplay {
      * What would be replayed.
      *
      * @param events their number, without the refused ones
-     * @param repeats how many of them Kafka already has
+     * @param duplicates how many of them Kafka already has
      * @param byCommit whether the server's commit timestamps give the order
      */
     public record Rehearsal(
             long events,
-            long repeats,
+            long duplicates,
             List<ReplayQueue.Refusal> refused,
             boolean byCommit,
             RemovedRecords.Counts removed,
@@ -81,7 +81,7 @@ public final class SlotReplay {
      *
      * @param advancedTo empty if the slot kept its position, because it holds changes that the tables lack
      */
-    public record Result(long events, long repeats, Optional<Lsn> advancedTo) {
+    public record Result(long events, long duplicates, Optional<Lsn> advancedTo) {
 
         String summary() {
             return "Replayed " + events() + " events."
@@ -92,12 +92,12 @@ public final class SlotReplay {
     }
 
     /** Reads what Kafka has received since then, and skips those events from now on. Returns the event topics that were read. */
-    public List<String> leaveOut(PublishedIds arrivals, Instant since) throws SQLException, InterruptedException {
-        return PublishedIdTable.load(connection, arrivals, since);
+    public List<String> skip(PublishedIds publishedIds, Instant since) throws SQLException, InterruptedException {
+        return PublishedIdTable.load(connection, publishedIds, since);
     }
 
     /** Also skips delivered events whose records Kafka no longer shows. */
-    public void leaveOut(RemovedRecords records) {
+    public void skip(RemovedRecords records) {
         removed = Optional.of(records);
     }
 

@@ -1,8 +1,10 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
+import io.outboxcdc.sql.internal.Backoff;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,11 +37,11 @@ public final class SlotWatcher {
     private record Symptoms(ConnectorStatus connector, boolean usable, boolean active, boolean replayPending) {}
 
     private final RecoveryOptions options;
-    private final Duration interval;
     private final ProgressLog progress;
     private final Consumer<Update> listener;
     private Optional<Symptoms> planned = Optional.empty();
-    private Duration backoff;
+    private final Backoff backoff;
+    private int attempts;
     private long nextPlan;
 
     /** The server on which this process stopped the connector. A failover can lose the audit log's record of that. */
@@ -47,10 +49,10 @@ public final class SlotWatcher {
 
     public SlotWatcher(RecoveryOptions options, Duration interval, ProgressLog progress, Consumer<Update> listener) {
         this.options = options;
-        this.interval = interval;
+
         this.progress = progress;
         this.listener = listener;
-        this.backoff = interval;
+        this.backoff = new Backoff(Collections.min(List.of(interval, MAX_BACKOFF)), MAX_BACKOFF);
     }
 
     void check(RecoveryTarget target) throws SQLException, InterruptedException {
@@ -61,8 +63,8 @@ public final class SlotWatcher {
             Symptoms symptoms = new Symptoms(
                     status.state(),
                     found.slot().filter(slot -> !slot.lost()).isPresent(),
-                    found.slot().flatMap(SlotContext.Slot::reader).isPresent(),
-                    found.server().owesEvents());
+                    found.slot().flatMap(ReplicationSlot::activePid).isPresent(),
+                    found.server().replayPending());
             if (status.state() != ConnectorStatus.STOPPED) {
                 stoppedOn = Optional.empty();
             }
@@ -90,15 +92,13 @@ public final class SlotWatcher {
             report(State.WAITING, "Another instance is checking or recovering slot " + target.slot() + ".");
             return;
         }
-        backoff = planned.equals(Optional.of(symptoms))
-                ? Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF))
-                : interval;
+        attempts = planned.equals(Optional.of(symptoms)) ? attempts + 1 : 1;
         planned = Optional.of(symptoms);
         try {
             RecoverySession.setTimeout(connection, PLAN_TIMEOUT);
             recover(new RecoveryPlanner(connection, target, options, progress), database);
         } finally {
-            nextPlan = System.nanoTime() + backoff.toNanos();
+            nextPlan = System.nanoTime() + backoff.delay(attempts).toNanos();
         }
     }
 

@@ -13,34 +13,31 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Whether everything that was read has been published, as far as the one knows who publishes. The connector confirms to its
- * slot only what Kafka has stored, and the polling relay marks only that.
- */
+/** Whether the publisher has acknowledged the compared rows. The connector and the relay acknowledge only what Kafka has stored. */
 public enum DeliveryState {
-    /** All have: what lies before the position and is not in Kafka will not come. */
+    /** All slots have confirmed them, so a row that Kafka lacks is lost. */
     CONFIRMED,
-    /** At least one has not yet. */
+    /** A slot has not confirmed them yet. */
     BEHIND,
-    /** At least one is not there, or lost. */
+    /** A slot is missing or lost. */
     MISSING,
-    /** The server is a standby, which has none of the primary's slots, or not all. */
+    /** The server is a standby that lacks a slot. */
     ELSEWHERE,
-    /** None is needed: the relay publishes, and has marked all rows that were read. */
+    /** The relay has marked all of them. */
     RELAYED,
-    /** None is needed, and the relay has not marked all rows yet. */
+    /** The relay has not marked all of them yet. */
     RELAYING;
 
     private static final long POLL_MILLIS = 200;
 
-    /** Waits until all of the rows are dealt with, or cannot be, or the time is over. */
+    /** Waits until the state is final, or the timeout. */
     static DeliveryState await(
             Connection connection, List<String> slots, RowsRead rows, Duration atMost, ProgressLog progress)
             throws SQLException, InterruptedException {
         long end = System.nanoTime() + atMost.toNanos();
         while (true) {
             DeliveryState state = read(connection, slots, rows.position());
-            // A slot that is still there beside a relay has rows of before the hand-over.
+            // A slot that remains beside a relay holds rows from before the handover.
             if ((state == MISSING || state == ELSEWHERE) && rows.published().isPresent()) {
                 state = Sql.isTrue(connection, rows.published().get()) ? RELAYED : RELAYING;
             }
@@ -58,7 +55,7 @@ public enum DeliveryState {
         }
     }
 
-    /** A slot's name is of the whole server, and that of another database has seen none of these rows. */
+    /** Slot names are server-wide, and another database's slot has seen none of these rows. */
     private static void requireOfThisDatabase(Connection connection, List<String> slots) throws SQLException {
         for (String name : slots) {
             String database = new CatalogReader(connection)

@@ -11,10 +11,10 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Partitions that upkeep has taken off the outbox before their events were delivered: no query of the outbox has their rows. */
+/** Partitions that maintenance detached before their events were delivered. Queries of the outbox do not return their rows. */
 final class DetachedPartitions {
 
-    /** Who may not read the list of a plain outbox misses nothing. */
+    /** An unpartitioned outbox has no listing, whatever the role's privileges. */
     private enum Listing {
         READABLE,
         FORBIDDEN,
@@ -27,10 +27,7 @@ final class DetachedPartitions {
                 WHEN relkind = 'p' AND partitions IS NOT NULL THEN 'FORBIDDEN' ELSE 'NONE' END
             FROM pg_class, to_regclass(?) AS partitions, to_regclass(?) AS slots WHERE oid = to_regclass(?)""";
 
-    /**
-     * Rows leave the outbox when the detaching begins, which is before the seal. Of a sealed one upkeep notes only its
-     * first reason to keep it, so the slots are asked too.
-     */
+    /** Rows leave the outbox when detaching begins, before the seal. Only the first reason to keep a partition is recorded, so slots are checked too. */
     private static final String WAITING = """
             SELECT partition_name FROM %s
             CROSS JOIN LATERAL to_regclass(format('%%I.%%I', %s, partition_name)) AS relation

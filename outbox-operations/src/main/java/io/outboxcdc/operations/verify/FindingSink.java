@@ -6,17 +6,13 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Takes findings, and forgets them when the judging begins anew with more records. */
+/** Receives the findings of a comparison. */
 public interface FindingSink {
 
-    /**
-     * Where a record lies.
-     *
-     * @param offset in the partition
-     */
+    /** A record's position. */
     record Place(String topic, int partition, long offset) {}
 
-    /** Forgets what was taken. */
+    /** Discards all findings, because the comparison restarts. */
     default void restart() {}
 
     /**

@@ -4,14 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * What says in which order the events of an aggregate were committed. The table alone does not: {@code created_at} and
- * the transaction id are given out before the commit, so that of two transactions the later one may be the first to
- * commit.
- */
+/** The source of an aggregate's commit order. {@code created_at} and transaction ids cannot serve, since they are assigned before the commit. */
 public sealed interface OrderSource {
 
-    /** Nothing; the order is not judged. */
+    /** The order is not checked. */
     record None() implements OrderSource {}
 
     /** The commit time that PostgreSQL keeps with {@code track_commit_timestamp=on}, then the command's number. */
@@ -26,7 +22,6 @@ public sealed interface OrderSource {
      * @param path the members' names or the elements' numbers, from the outside in
      */
     record Member(String column, List<String> path) implements OrderSource {
-        /** A copy of the path. */
         public Member {
             path = List.copyOf(path);
         }

@@ -112,7 +112,7 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
 
     private String sequence(OrderSource order) {
         if (order instanceof OrderSource.CommitTime) {
-            // Whoever deleted or locked the row may have overwritten the command's number.
+            // A delete or row lock may have overwritten the command number.
             return "CASE WHEN xmax::text = '0' THEN"
                     + " (extract(epoch FROM pg_xact_commit_timestamp(xmin)) * 1000000)::bigint END, cmin::text::bigint";
         }

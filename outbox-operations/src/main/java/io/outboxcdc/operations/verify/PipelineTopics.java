@@ -47,19 +47,15 @@ final class PipelineTopics implements AutoCloseable {
         return kafka;
     }
 
-    /** The partitions of the topics as they are now, and the ends of what a consumer may read there. */
+    /** Discovers the partitions, and returns their readable end offsets. */
     Map<TopicPartition, Long> ends() {
         findPartitions();
         return offsets(Range::end);
     }
 
-    /**
-     * Waits until a consumer may read all that is written now, or the time is over: behind a transaction that is open it may not.
-     *
-     * @return the partitions of which it still may not
-     */
+    /** Waits for the producer transactions that are open now. Returns the partitions in which one still hides records. */
     Set<TopicPartition> awaitTransactions(Duration atMost, ProgressLog progress) throws InterruptedException {
-        // A topic may have been made since they were listed last.
+        // A topic may have been created since the last listing.
         findPartitions();
         Map<TopicPartition, Long> written = written();
         long end = System.nanoTime() + atMost.toNanos();
@@ -114,7 +110,7 @@ final class PipelineTopics implements AutoCloseable {
         }
     }
 
-    /** What the numbers of the lanes mean. */
+    /** The partitions by lane number. */
     List<TopicPartition> lanes() {
         return List.copyOf(lanes);
     }

@@ -24,17 +24,16 @@ public record PublishedIds(Properties client, EventTopics eventTopics, ProgressL
     private static final Duration OPEN_TRANSACTIONS = Duration.ofSeconds(75);
 
     /**
-     * Hands over what has arrived since then, and some of what came earlier; an id may come more than once.
+     * Passes on the ids since a time, possibly with earlier ones and duplicates. Returns the event topics that were read.
      *
-     * @return the names of the event topics that were read, sorted
-     * @throws CannotVerifyException when Kafka cannot be read, or a producer's transaction does not end
+     * @throws CannotVerifyException if Kafka cannot be read, or a producer's transaction does not end
      */
     public List<String> since(Instant since, TopicScanner.Batches<Map.Entry<String, Boolean>> idAndDelivered)
             throws SQLException, InterruptedException {
         try (PipelineTopics topics = new PipelineTopics(client, eventTopics, false)) {
             awaitTransactions(topics);
             topics.read(
-                    Optional.of(since.minus(Retention.CLOCKS)),
+                    Optional.of(since.minus(Retention.CLOCK_SKEW)),
                     progress,
                     batch -> idAndDelivered.accept(batch.stream()
                             .flatMap(record -> HeaderText.of(record.headers(), HeaderText.ID).stream()
@@ -60,7 +59,8 @@ public record PublishedIds(Properties client, EventTopics eventTopics, ProgressL
                 if (eventTopics.contains(topic) && !cleanup.containsKey(topic) && topics.isHidden(topic)) {
                     cleanup.put(
                             topic,
-                            new TopicCleanup(TopicCleanup.Compaction.UNKNOWN, Optional.of(now.plus(Retention.CLOCKS))));
+                            new TopicCleanup(
+                                    TopicCleanup.Compaction.UNKNOWN, Optional.of(now.plus(Retention.CLOCK_SKEW))));
                 }
             }
             return cleanup;

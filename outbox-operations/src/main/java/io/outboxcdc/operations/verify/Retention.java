@@ -11,18 +11,17 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Up to when a topic may have dropped records. A row that was not seen and is older may have been delivered and
- * dropped, so that nothing can be said about it.
+ * The time up to which a topic may have deleted records. An older row that Kafka lacks may still have been delivered.
  *
- * @param droppedUntil empty when every partition still begins at its first record, and none is compacted
- * @param reason which topic it is, for a person; empty when there is none
+ * @param droppedUntil empty if no partition is truncated or compacted
+ * @param reason names the topic, for a note
  */
 record Retention(Optional<Instant> droppedUntil, String reason) {
 
     /** Clocks of databases, workers and brokers differ. */
-    static final Duration CLOCKS = Duration.ofHours(1);
+    static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
-    static final Retention OF_ALL = new Retention(Optional.empty(), "");
+    static final Retention UNLIMITED = new Retention(Optional.empty(), "");
 
     static Retention of(
             TopicPartition partition, boolean beginWasDropped, Instant first, @Nullable Config config, Instant now) {
@@ -30,17 +29,17 @@ record Retention(Optional<Instant> droppedUntil, String reason) {
             return new Retention(Optional.of(now), "topic " + partition.topic() + " is compacted");
         }
         if (!beginWasDropped) {
-            return OF_ALL;
+            return UNLIMITED;
         }
         Instant until = first;
         long kept = number(config, TopicConfig.RETENTION_MS_CONFIG);
         if (kept > 0 && number(config, TopicConfig.RETENTION_BYTES_CONFIG) == -1) {
-            // Dropped were only records older than that, however late the next one came.
+            // Only records older than the retention time were deleted.
             Instant byTime = now.minusMillis(Math.min(kept, now.toEpochMilli()));
             until = byTime.isBefore(first) ? byTime : first;
         }
         return new Retention(
-                Optional.of(until.plus(CLOCKS)), "partition " + partition + " has dropped its oldest records");
+                Optional.of(until.plus(CLOCK_SKEW)), "partition " + partition + " has dropped its oldest records");
     }
 
     /** Microseconds since 1970, as the ledger compares them. */

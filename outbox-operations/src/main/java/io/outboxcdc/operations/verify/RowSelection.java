@@ -12,14 +12,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which rows are read, and which of these were asked for. The others are their neighbours in time: an event may be
- * overtaken by one on the other side of a window's edge. No time bounds what is read, since the record of an
- * unread row would pass for that of a newer one with its id.
+ * The rows to read and the rows to compare. Rows outside a time window are read too: they can overtake a compared event, and
+ * their records could pass for those of a newer row with the same id.
  *
- * @param asked an SQL condition
- * @param read another, which holds wherever the first does for a row of the wanted types
- * @param sharingAnId a third, for rows of other types that have the id of such a row; empty where all types are read
- * @param values the parameters of the three, in this order
+ * @param asked the condition for compared rows
+ * @param read the condition for all rows of the selected types
+ * @param sharingAnId the condition for rows of other types with the same id; empty if all types are read
+ * @param values the parameters of the three conditions
  */
 record RowSelection(String asked, String read, Optional<String> sharingAnId, List<Object> values) {
 
@@ -82,7 +81,7 @@ record RowSelection(String asked, String read, Optional<String> sharingAnId, Lis
             values.add(time.atOffset(ZoneOffset.UTC));
             return created + " >= ?";
         }
-        // The time of a row lies before its commit, and a run in between has not seen it.
+        // A row is created before its commit, so a run in between has missed it.
         values.add(time.minus(LONGEST_TRANSACTION).atOffset(ZoneOffset.UTC));
         values.add(time.atOffset(ZoneOffset.UTC));
         values.add(time.atOffset(ZoneOffset.UTC));

@@ -17,21 +17,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Whether the topics still have what was sent of a row. By default an event is in the topic whose name ends with its aggregate type, or
- * in the dead-letter topic; where no topic is named like that, it may be in any. Not thread-safe.
+ * Whether the topics would still hold a row's record. It is expected in the topic that ends with its aggregate type, or the
+ * dead-letter topic; without such a topic, in any. Not thread-safe.
  */
 final class TopicRetention {
 
     private final EventTopics topics;
     private final Map<String, Retention> ofTopics = new HashMap<>();
     private final Map<String, Retention> ofTypes = new HashMap<>();
-    private Retention doubted = Retention.OF_ALL;
+    private Retention doubted = Retention.UNLIMITED;
 
     private TopicRetention(EventTopics topics) {
         this.topics = topics;
     }
 
-    /** As the topics are now. */
     static TopicRetention read(PipelineTopics topics, VerifyOptions options, Instant now) throws InterruptedException {
         TopicRetention retention = new TopicRetention(options.topics());
         Map<TopicPartition, Long> beginnings = topics.beginnings();
@@ -90,7 +89,7 @@ final class TopicRetention {
         return holds;
     }
 
-    /** What kept the shortest, of all for which {@link #holds} was denied. */
+    /** The shortest retention for which {@link #holds} returned false. */
     Retention doubted() {
         return doubted;
     }
@@ -107,7 +106,7 @@ final class TopicRetention {
         Collection<Retention> possible = own.isEmpty() ? ofTopics.values() : own;
         return Stream.concat(
                         possible.stream(),
-                        topics.deadLetters().stream().map(topic -> ofTopics.getOrDefault(topic, Retention.OF_ALL)))
-                .reduce(Retention.OF_ALL, Retention::worse);
+                        topics.deadLetters().stream().map(topic -> ofTopics.getOrDefault(topic, Retention.UNLIMITED)))
+                .reduce(Retention.UNLIMITED, Retention::worse);
     }
 }

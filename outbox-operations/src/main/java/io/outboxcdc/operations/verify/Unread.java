@@ -6,27 +6,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/**
- * What a comparison could not read, on either side.
- *
- * @param takenOff see {@link DetachedPartitions}
- * @param behindTransactions partitions whose ends lie behind a transaction that is open
- */
-record Unread(List<String> takenOff, Set<TopicPartition> behindTransactions) {
+/** What a comparison could not read: {@link DetachedPartitions}, and Kafka partitions with an open transaction. */
+record Unread(List<String> detached, Set<TopicPartition> openTransactions) {
 
     boolean isNothing() {
-        return takenOff.isEmpty() && behindTransactions.isEmpty();
+        return detached.isEmpty() && openTransactions.isEmpty();
     }
 
     List<String> notes() {
         List<String> notes = new ArrayList<>();
-        if (!takenOff.isEmpty()) {
+        if (!detached.isEmpty()) {
             notes.add("Not compared: %s, which maintenance detached before a slot confirmed all its events."
-                    .formatted(String.join(", ", takenOff)));
+                    .formatted(String.join(", ", detached)));
         }
-        if (!behindTransactions.isEmpty()) {
+        if (!openTransactions.isEmpty()) {
             notes.add("A producer's transaction is open in %s and hides later records. Retry when it has ended;"
-                            .formatted(behindTransactions)
+                            .formatted(openTransactions)
                     + " kafka-transactions.sh find-hanging finds one that hangs.");
         }
         return notes;

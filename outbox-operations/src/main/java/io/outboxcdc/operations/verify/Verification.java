@@ -20,9 +20,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One comparison. Rows are read first, in one snapshot; then the slots are waited for until they have confirmed a
- * position behind all of these rows; then the topics are read to the ends that they have after that. So a row that is
- * not there was not on its way, and a record that came after the first look at the topics says nothing about the rows.
+ * Reads the rows in one snapshot, waits until the slots confirm a position after them, then reads the topics to their ends. A
+ * missing row is therefore not in flight. Records written after the start are not expected to have a row.
  */
 public final class Verification {
 
@@ -30,18 +29,13 @@ public final class Verification {
     private final ProgressLog progress;
     private final FindingSink sink;
 
-    /** Prepares a comparison whose findings go into the sink. */
     public Verification(VerifyOptions options, ProgressLog progress, FindingSink sink) {
         this.options = options;
         this.progress = progress;
         this.sink = sink;
     }
 
-    /**
-     * Reads and judges.
-     *
-     * @throws CannotVerifyException when a side cannot be read
-     */
+    /** Throws {@link CannotVerifyException} if the outbox or Kafka cannot be read. */
     public VerifyResult run() throws InterruptedException {
         Pass first = pass();
         if (!first.mayBeMistaken()) {
@@ -138,7 +132,7 @@ public final class Verification {
             Unread unread) {
         progress.say("comparing");
         Settlement settlement = new Settlement(
-                unread.behindTransactions().isEmpty() ? settledUntilMicros(slots, rows) : Long.MIN_VALUE,
+                unread.openTransactions().isEmpty() ? settledUntilMicros(slots, rows) : Long.MIN_VALUE,
                 options.wholeTable());
         Tally tally = comparison.evaluate(settlement, topics.lanes());
         List<String> notes = new Notes(options, rows, tally).all(scope, slots, retention.doubted(), comparison);
@@ -161,7 +155,7 @@ public final class Verification {
         return tally.count(Kind.LOST) + tally.count(Kind.NOT_RETAINED) + tally.count(Kind.OUT_OF_ORDER) > 0;
     }
 
-    /** A misspelt pointer in {@code --order-by}, or one to what never changes, would be clean for ever. */
+    /** A misspelt or constant {@code --order-by} would otherwise always be clean. */
     private boolean ordersNothing(Tally tally) {
         return options.orderBy()
                         .filter(order -> !(order instanceof OrderSource.None))

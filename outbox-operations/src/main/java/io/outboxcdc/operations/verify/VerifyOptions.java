@@ -14,20 +14,14 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * What is to be compared.
+ * What to compare. An empty filter selects everything.
  *
- * @param tables the outbox tables
- * @param eventId restricts the comparison to one event
- * @param slots every slot that reads the table
- * @param since rows created from then on; all without it
- * @param until rows created before then; all without it
- * @param readSince records that are older are not read; all are without it
- * @param aggregateTypes rows of these types; all when empty
- * @param orderBy what says the order; without it the commit time if the server keeps it
- * @param client properties of Kafka clients, the servers among them
- * @param topics where events and dead letters are
- * @param readUncommitted whether records of open and aborted transactions count
- * @param grace how long the slots may take to confirm what was committed; without a slot, how long an event may take
+ * @param slots every slot that reads the tables
+ * @param since the earliest creation time of a row
+ * @param readSince the earliest time of a record
+ * @param orderBy defaults to the commit time, if the server tracks it
+ * @param client Kafka client properties
+ * @param grace how long to wait for the slots; without a slot, the age at which a missing event is lost
  * @param tempFolder where rows and records are sorted
  */
 public record VerifyOptions(
@@ -46,7 +40,6 @@ public record VerifyOptions(
         Duration grace,
         Path tempFolder) {
 
-    /** A copy of the lists. */
     public VerifyOptions {
         slots = List.copyOf(slots);
         aggregateTypes = List.copyOf(aggregateTypes);

@@ -8,15 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/**
- * What the comparison came to.
- *
- * @param slots what the slots had confirmed
- * @param order what the order was judged by
- * @param complete whether all rows and aggregate types that were asked for were compared, as far as is known, all topics read to their
- *     ends, and an order that was asked for could be judged
- * @param notes what a person should know beside the numbers
- */
+/** The result of a comparison. It is {@code complete} if all selected rows, types and topics were read, and a requested order was checked. */
 public record VerifyResult(
         List<String> tables,
         Tally tally,
@@ -34,7 +26,7 @@ public record VerifyResult(
         CLEAN(0),
         /** At least one fault was found. */
         NOT_CLEAN(3),
-        /** No fault was found, and of some rows nothing can be said yet, or any more, or there were none. */
+        /** No fault was found, but some rows could not be checked, or there were none. */
         UNDECIDED(4);
 
         private final int exitCode;
@@ -48,23 +40,17 @@ public record VerifyResult(
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
-        /** For the shell. */
         public int exitCode() {
             return exitCode;
         }
     }
 
-    /** A copy of the collections. */
     public VerifyResult {
         topics = Set.copyOf(topics);
         notes = List.copyOf(notes);
     }
 
-    /**
-     * The verdict.
-     *
-     * @param atLeastOnce whether repeats are expected, and no fault
-     */
+    /** With {@code atLeastOnce}, duplicates are not faults. */
     public Verdict verdict(boolean atLeastOnce) {
         for (Kind kind : Kind.values()) {
             if (kind.isFault() && tally.count(kind) > 0 && !(atLeastOnce && kind == Kind.DUPLICATED)) {
@@ -80,7 +66,7 @@ public record VerifyResult(
         return new VerifyResult(tables, tally, records, recordsWithoutId, topics, slots, order, complete, all);
     }
 
-    /** What keeps a result without a fault from being clean, for a person. */
+    /** Why a result without faults is undecided. */
     public List<String> doubts() {
         List<String> doubts = new ArrayList<>();
         if (tally.committed() == 0) {

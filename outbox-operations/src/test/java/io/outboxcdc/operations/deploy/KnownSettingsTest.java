@@ -33,7 +33,7 @@ class KnownSettingsTest {
     @ParameterizedTest
     @MethodSource("shipped")
     void everySettingOfTheShippedFilesIsKnown(Path file) throws IOException {
-        assertThat(Deployment.reviewAlone(wanted(settings(file)))).noneMatch(Finding::blocksDeployment);
+        assertThat(Deployment.checkOffline(request(settings(file)))).noneMatch(Finding::blocksDeployment);
     }
 
     @ParameterizedTest
@@ -46,7 +46,7 @@ class KnownSettingsTest {
         Map<String, String> settings = settings(SHIPPED.resolve("outbox-connector.json"));
         settings.put(misspelt, "x");
 
-        assertThat(Deployment.reviewAlone(wanted(settings)))
+        assertThat(Deployment.checkOffline(request(settings)))
                 .filteredOn(Finding::blocksDeployment)
                 .singleElement()
                 .satisfies(
@@ -64,7 +64,7 @@ class KnownSettingsTest {
         return new TreeMap<>(ConnectorFile.parse(Files.readString(file)).settings());
     }
 
-    private static DeploymentRequest wanted(Map<String, String> settings) {
+    private static DeploymentRequest request(Map<String, String> settings) {
         return new DeploymentRequest("outbox", settings, Optional.empty(), Optional.empty(), Set.of());
     }
 }

@@ -1,18 +1,21 @@
 package io.outboxcdc.operations.deploy;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.slot.SlotContext;
-import io.outboxcdc.operations.slot.SlotContext.Reader;
+import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.slot.SlotContext.Server;
-import io.outboxcdc.operations.slot.SlotContext.Slot;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.replication.LogSequenceNumber;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +36,7 @@ class OffsetReviewTest {
     })
     void anOffsetHasToLieBetweenTheSlotAndTheServersEnd(
             @Nullable String slot, @Nullable String offset, String end, @Nullable String problem) {
-        assertThat(problems("outbox", situation(slot, offset, end)))
+        assertThat(problems("outbox", context(slot, offset, end)))
                 .extracting(Finding::code)
                 .isEqualTo(Optional.ofNullable(problem).stream().toList());
     }
@@ -41,12 +44,12 @@ class OffsetReviewTest {
     /** What would break: a typo in the slot's name is told as a loss, and somebody makes a slot anew that is well. */
     @Test
     void theOffsetOfAConnectorThatReadsAnotherSlotSaysNothingOfThisOne() {
-        assertThat(problems("outbxo", situation(null, "0/20", "0/30"))).isEmpty();
+        assertThat(problems("outbxo", context(null, "0/20", "0/30"))).isEmpty();
     }
 
     @Test
     void aGapIsToldWithItsSizeAndWhatToDo() {
-        assertThat(problems("outbox", situation("0/3000", "0/1000", "0/4000")))
+        assertThat(problems("outbox", context("0/3000", "0/1000", "0/4000")))
                 .singleElement()
                 .asString()
                 .contains("offset 0/1000", "has confirmed 0/3000", "8.0 kB", "outboxctl slot recover")
@@ -56,7 +59,7 @@ class OffsetReviewTest {
     /** As after a restore, once the new server's WAL has come as far as the old one's. */
     @Test
     void anOffsetBeyondASlotThatNobodyHasReadIsThatOfAnotherSlot() {
-        assertThat(problems("outbox", situation("0/1000", "0/3000", "0/4000", "0/1000")))
+        assertThat(problems("outbox", context("0/1000", "0/3000", "0/4000", "0/1000")))
                 .singleElement()
                 .asString()
                 .contains(
@@ -64,9 +67,9 @@ class OffsetReviewTest {
                         "offset 0/3000",
                         "registered at 0/1000",
                         "DELETE /connectors/orders");
-        assertThat(problems("outbox", situation("0/1000", "0/1000", "0/4000", "0/1000")))
+        assertThat(problems("outbox", context("0/1000", "0/1000", "0/4000", "0/1000")))
                 .isEmpty();
-        assertThat(problems("outbox", situation("0/2000", "0/3000", "0/4000", "0/1000")))
+        assertThat(problems("outbox", context("0/2000", "0/3000", "0/4000", "0/1000")))
                 .as("the slot was read")
                 .isEmpty();
     }
@@ -91,7 +94,7 @@ class OffsetReviewTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
-        Reader reader = new Reader(
+        Connector reader = new Connector(
                 "orders",
                 "STOPPED",
                 0,
@@ -100,7 +103,7 @@ class OffsetReviewTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(offset));
-        SlotContext promoted = situation(slot, null, slot);
+        SlotContext promoted = context(slot, null, slot);
         Pipeline pipeline = Pipeline.of(Map.of("slot.name", "outbox", "connector.class", plugin));
 
         assertThat(OffsetReview.problems(
@@ -109,46 +112,46 @@ class OffsetReviewTest {
                 .isEqualTo(Optional.ofNullable(code).stream().toList());
     }
 
-    private static List<Finding> problems(String slot, SlotContext situation) {
-        return OffsetReview.problems(Pipeline.of(Map.of("slot.name", slot)), situation, 1);
+    private static List<Finding> problems(String slot, SlotContext context) {
+        return OffsetReview.problems(Pipeline.of(Map.of("slot.name", slot)), context, 1);
     }
 
-    private static SlotContext situation(@Nullable String slot, @Nullable String offset, String end) {
-        return situation(slot, offset, end, null);
+    private static SlotContext context(@Nullable String slot, @Nullable String offset, String end) {
+        return context(slot, offset, end, null);
     }
 
-    private static SlotContext situation(
+    private static SlotContext context(
             @Nullable String slot, @Nullable String offset, String end, @Nullable String registered) {
         Server server = new Server(
                 "1",
                 "shop",
                 false,
-                18,
                 Lsn.parse(end),
                 1,
                 true,
                 List.of(),
-                Optional.empty(),
-                Optional.ofNullable(registered).map(Lsn::parse),
-                false);
-        Optional<Slot> found = Optional.ofNullable(slot)
+                Optional.ofNullable(registered)
+                        .map(at -> new SlotRegistration(
+                                "outbox", Lsn.parse(at), Instant.EPOCH, false, false, Optional.empty(), false)));
+        Optional<ReplicationSlot> found = Optional.ofNullable(slot)
                 .map(Lsn::parse)
-                .map(confirmed -> new Slot(
-                        true,
+                .map(confirmed -> new ReplicationSlot(
+                        "pgoutput",
                         "shop",
                         Optional.empty(),
+                        "",
                         false,
                         false,
                         false,
-                        Optional.of(confirmed),
-                        Optional.of(confirmed)));
+                        Optional.empty(),
+                        Optional.of(LogSequenceNumber.valueOf(confirmed.toString()))));
         Optional<StoredOffset> stored = Optional.ofNullable(offset)
                 .map(Lsn::parse)
                 .map(position -> new StoredOffset(Optional.of(position), Optional.empty(), Optional.empty()));
         return new SlotContext(
                 server,
                 found,
-                Optional.of(new Reader(
+                Optional.of(new Connector(
                         "orders",
                         "RUNNING",
                         1,

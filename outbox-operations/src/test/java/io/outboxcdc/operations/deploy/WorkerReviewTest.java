@@ -25,11 +25,11 @@ class WorkerReviewTest {
     void aMisspeltNameIsMeantUnlessItIsAcceptedOrTheRightOneIsThereToo() {
         ConfigCheck check = new ConfigCheck(KNOWN, Map.of());
 
-        assertThat(WorkerReview.asMeant(Map.of("slot.nmae", "x"), check, Set.of()))
+        assertThat(WorkerReview.withCorrectedNames(Map.of("slot.nmae", "x"), check, Set.of()))
                 .containsEntry("slot.name", "x");
-        assertThat(WorkerReview.asMeant(Map.of("slot.nmae", "x", "slot.name", "y"), check, Set.of()))
+        assertThat(WorkerReview.withCorrectedNames(Map.of("slot.nmae", "x", "slot.name", "y"), check, Set.of()))
                 .containsEntry("slot.name", "y");
-        assertThat(WorkerReview.asMeant(Map.of("slot.nmae", "x"), check, Set.of("slot.nmae")))
+        assertThat(WorkerReview.withCorrectedNames(Map.of("slot.nmae", "x"), check, Set.of("slot.nmae")))
                 .as("accepted, and so without effect")
                 .doesNotContainKey("slot.name");
     }

@@ -1,7 +1,10 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.replay.SideEffects;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.OffsetStatus;
@@ -10,9 +13,12 @@ import io.outboxcdc.operations.slot.RecoveryPlan.Action;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -79,24 +85,30 @@ class RecoveryPlanTest {
             """)
     void theOffsetIsComparedWithTheSlotAndTheServer(
             long confirmed, @Nullable Long offset, @Nullable String system, String failure, OffsetStatus expected) {
-        Optional<Lsn> position = Optional.of(new Lsn(confirmed));
+
         Optional<Lsn> stored = Optional.ofNullable(offset).map(Lsn::new);
         SlotContext found = new SlotContext(
                 new SlotContext.Server(
                         "7",
                         "shop",
                         false,
-                        18,
                         new Lsn(900),
                         1,
                         true,
                         List.of(),
+                        Optional.of(new SlotRegistration(
+                                "outbox", new Lsn(100), Instant.EPOCH, false, false, Optional.empty(), false))),
+                Optional.of(new ReplicationSlot(
+                        "pgoutput",
+                        "shop",
                         Optional.empty(),
-                        Optional.of(new Lsn(100)),
-                        false),
-                Optional.of(
-                        new SlotContext.Slot(true, "shop", Optional.empty(), false, true, false, position, position)),
-                Optional.of(new SlotContext.Reader(
+                        "",
+                        false,
+                        false,
+                        false,
+                        Optional.empty(),
+                        Optional.of(LogSequenceNumber.valueOf(confirmed)))),
+                Optional.of(new SlotContext.Connector(
                         "outbox",
                         "RUNNING",
                         1,
@@ -104,9 +116,17 @@ class RecoveryPlanTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        stored.map(each -> new StoredOffset(stored, stored, stored)))));
+                        stored.map(each -> new StoredOffset(
+                                stored,
+                                stored,
+                                stored,
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.ofNullable(system))))));
 
-        assertThat(RecoveryFacts.of(found, ConnectorStatus.FAILED, failure, Optional.ofNullable(system))
+        assertThat(RecoveryFacts.of(Pipeline.of(Map.of()), found, ConnectorStatus.FAILED, failure)
                         .offset())
                 .isEqualTo(expected);
     }
@@ -136,6 +156,23 @@ class RecoveryPlanTest {
 
         assertThat(RecoveryPlan.of(LOST, options).withRehearsal(rehearsal).refusals())
                 .hasSize(refusals);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GAP, true, false, true",
+        "OTHER_HISTORY, true, false, true",
+        "GAP, false, false, false",
+        "GAP, true, true, false",
+        "COVERED, true, false, false",
+        "OTHER_SYSTEM, true, false, false"
+    })
+    void removedRecordsCountAsDeliveredOnlyIfNoGapCanHaveBeenPassed(
+            OffsetStatus offset, boolean taskStopsAtGaps, boolean mayHavePassedGap, boolean contiguous) {
+        RecoveryFacts facts = new RecoveryFacts(SlotStatus.GONE, offset, ConnectorStatus.FAILED, true, "");
+
+        assertThat(facts.deliveryWasContiguous(taskStopsAtGaps, mayHavePassedGap))
+                .isEqualTo(contiguous);
     }
 
     private static RecoveryOptions options(boolean acceptLoss, boolean unattended) {

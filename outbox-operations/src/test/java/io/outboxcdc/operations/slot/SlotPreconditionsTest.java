@@ -1,12 +1,15 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
-import io.outboxcdc.operations.slot.SlotContext.Reader;
+import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.slot.SlotContext.Server;
-import io.outboxcdc.operations.slot.SlotContext.Slot;
 import org.junit.jupiter.api.Test;
+import org.postgresql.replication.LogSequenceNumber;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -73,14 +76,12 @@ class SlotPreconditionsTest {
                 "7",
                 "shop",
                 false,
-                18,
                 END,
                 1,
                 mayRegister,
                 prepared,
-                Optional.of("outbox"),
-                Optional.of(CONFIRMED),
-                false);
+                Optional.of(new SlotRegistration(
+                        "outbox", CONFIRMED, Instant.EPOCH, false, false, Optional.empty(), false)));
     }
 
     private static List<String> problems(String database, Lsn offset) {
@@ -89,7 +90,7 @@ class SlotPreconditionsTest {
 
     private static List<String> problems(Server server, String database, Lsn offset, Loss loss) {
         Optional<Lsn> stored = Optional.of(offset);
-        Reader reader = new Reader(
+        Connector reader = new Connector(
                 "outbox",
                 "STOPPED",
                 0,
@@ -98,8 +99,16 @@ class SlotPreconditionsTest {
                 Optional.of("outbox"),
                 Optional.empty(),
                 Optional.of(new StoredOffset(stored, stored, stored)));
-        Slot slot = new Slot(
-                true, "shop", Optional.empty(), false, false, false, Optional.of(CONFIRMED), Optional.of(CONFIRMED));
+        ReplicationSlot slot = new ReplicationSlot(
+                "pgoutput",
+                "shop",
+                Optional.empty(),
+                "",
+                false,
+                false,
+                false,
+                Optional.empty(),
+                Optional.of(LogSequenceNumber.valueOf(CONFIRMED.toString())));
         return SlotPreconditions.problems(
                 "outbox",
                 new SlotContext(server, Optional.of(slot), Optional.of(reader)),

@@ -18,20 +18,20 @@ class RetentionTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("outbox.event.order", 0);
     private static final Instant NOW = Instant.parse("2026-11-30T12:00:00Z");
-    private static final Duration CLOCKS = Duration.ofHours(1);
+    private static final Duration CLOCK_SKEW = Duration.ofHours(1);
     private static final Duration WEEK = Duration.ofDays(7);
 
     @Test
     void aPartitionThatBeginsAtItsFirstRecordHoldsAll() {
         assertThat(Retention.of(PARTITION, false, NOW, config("delete", "-1"), NOW))
-                .isEqualTo(Retention.OF_ALL);
+                .isEqualTo(Retention.UNLIMITED);
     }
 
     @Test
     void whereRecordsAreDroppedByAgeOnlyOldRowsAreInDoubtHoweverLateTheNextRecordCame() {
         assertThat(Retention.of(PARTITION, true, NOW, config("delete", "-1"), NOW)
                         .droppedUntil())
-                .hasValue(NOW.minus(WEEK).plus(CLOCKS));
+                .hasValue(NOW.minus(WEEK).plus(CLOCK_SKEW));
     }
 
     @Test
@@ -40,9 +40,9 @@ class RetentionTest {
 
         assertThat(Retention.of(PARTITION, true, first, config("delete", "1000"), NOW)
                         .droppedUntil())
-                .hasValue(first.plus(CLOCKS));
+                .hasValue(first.plus(CLOCK_SKEW));
         assertThat(Retention.of(PARTITION, true, first, null, NOW).droppedUntil())
-                .hasValue(first.plus(CLOCKS));
+                .hasValue(first.plus(CLOCK_SKEW));
     }
 
     @Test
@@ -59,11 +59,11 @@ class RetentionTest {
         Retention compacted = Retention.of(PARTITION, false, NOW, config("compact", "-1"), NOW);
         TopicRetention retention = TopicRetention.of(
                 EventTopics.shipped(),
-                Map.of("outbox.event.config", compacted, "outbox.event.order", Retention.OF_ALL));
+                Map.of("outbox.event.config", compacted, "outbox.event.order", Retention.UNLIMITED));
         long now = NOW.toEpochMilli() * 1_000;
 
         assertThat(retention.holds("order", now)).isTrue();
-        assertThat(retention.doubted()).isEqualTo(Retention.OF_ALL);
+        assertThat(retention.doubted()).isEqualTo(Retention.UNLIMITED);
         assertThat(retention.holds("config", now)).isFalse();
         assertThat(retention.holds("routed-by-hand", now))
                 .as("no topic is named after it")

@@ -2,7 +2,7 @@ package io.outboxcdc.devcli.bench;
 
 import picocli.CommandLine.Command;
 
-/** The measurements, one subcommand each. */
+/** Groups the benchmarks. */
 @Command(
         name = "bench",
         description = "Benchmarks the pipeline against stock Debezium.",

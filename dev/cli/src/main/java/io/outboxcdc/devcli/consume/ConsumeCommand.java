@@ -31,7 +31,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** The other end of the demo: a consumer for which each event counts once. */
+/** Consumes the demo's events through an inbox. */
 @Command(
         name = "consume",
         description = {
@@ -44,7 +44,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     /** The name that events are claimed under, and the consumer group. */
     private static final String CONSUMER = "outbox-demo";
 
-    private static final Duration LOOK = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     /** One for the consumer, one for its worker, one for the summary. */
     private static final int CONNECTIONS = 3;
@@ -105,14 +105,14 @@ public final class ConsumeCommand implements Callable<Integer> {
                 InboxConsumer.builder(CONSUMER, pool, new CustomerCounts()).topics(CustomerCounts.TOPIC);
         builder.kafka(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_MILLIS);
         client.forEach((name, value) -> builder.kafka(name.toString(), value));
-        // Made by a consumer, the topic would not have the partitions that the connector gives it.
+        // An automatically created topic would lack the connector's partition count.
         builder.kafka(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, "false");
         InboxConsumer consumer = builder.build();
         CompletableFuture<Void> running =
                 CompletableFuture.runAsync(consumer, work -> new Thread(work, CONSUMER).start());
         InboxCounts told = consumer.counts();
         try (consumer) {
-            while (!running.isDone() && !interruption.await(LOOK)) {
+            while (!running.isDone() && !interruption.await(POLL_INTERVAL)) {
                 told = tell(pool, consumer.counts(), told);
             }
         }
@@ -144,7 +144,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             out.flush();
             return now;
         } catch (SQLException e) {
-            // The consumer says itself that the database is away, and waits for it.
+            // The consumer reports the outage and retries.
             return told;
         }
     }

@@ -23,12 +23,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
-/** Shows the whole way of an event on this machine, and proves that none was lost. */
+/** Writes events, shows their delivery, and checks that none was lost. */
 @Command(
         name = "demo",
         description = {
             "Starts a pipeline, writes orders with their events, and shows the events as they arrive in Kafka.",
-            "With --bootstrap-servers it starts nothing and uses your running pipeline, writing to --jdbc-url.",
+            "With --bootstrap-servers it starts nothing and uses your running pipeline, writing to --jdbc-url. KAFKA_BOOTSTRAP_SERVERS alone has no effect.",
             "The last line compares what was committed with what a read_committed consumer saw;"
                     + " the exit code is 0 only when nothing was lost, duplicated or out of order."
         })
@@ -87,7 +87,7 @@ public final class DemoCommand implements Callable<Integer> {
             throw new CommandFailure("cannot create or drop the demo's tables: " + e.getMessage(), e);
         } catch (OrderWriters.WriterFailure e) {
             throw new CommandFailure("an order could not be written: " + e.getMessage(), e);
-        } catch (DemoRun.NothingArrives e) {
+        } catch (DemoRun.NoDeliveryException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);
         }
         out.println(run.verdictLine());
@@ -96,18 +96,18 @@ public final class DemoCommand implements Callable<Integer> {
 
     private boolean onOwnPipeline(DemoRun run, Consumer<String> told) throws InterruptedException, SQLException {
         PrintWriter err = command.commandLine().getErr();
-        // A given database may refuse the demo's tables: known before anything is started.
+        // Check the privileges before anything starts.
         PipelineStart.options(arguments).givenPostgres().ifPresent(given -> check(given, false));
         boolean clean;
         try (OutboxPipeline pipeline = PipelineStart.start(arguments, new ConsoleProgress(err))) {
             interruption.endsInOrder();
-            // A demo that ends by itself is over before anybody could look.
+            // With --exit there is no time to open the monitor.
             try (DemoMonitor monitor =
                     exit ? DemoMonitor.NONE : DemoMonitor.after(run, pipeline.stack(), arguments.monitorPort(), err)) {
                 clean = run.on(DemoPipeline.own(pipeline.stack(), told), exit, interruption::await);
             }
         }
-        PipelineStart.tellWhatStays(arguments, err);
+        PipelineStart.warnAboutSlot(arguments, err);
         return clean;
     }
 

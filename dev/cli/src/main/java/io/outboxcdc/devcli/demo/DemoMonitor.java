@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 /** Starts the slot monitor beside a demo once the first event has arrived, so that a newcomer does not wait for it. */
 final class DemoMonitor implements AutoCloseable {
 
-    /** No monitor. */
     static final DemoMonitor NONE = new DemoMonitor();
 
     private static final long LOOK_MILLIS = 200;

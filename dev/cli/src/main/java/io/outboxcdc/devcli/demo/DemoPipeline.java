@@ -11,13 +11,12 @@ import java.util.function.Consumer;
 /**
  * Where a demo writes and reads.
  *
- * @param kafka properties of Kafka clients, the servers among them
- * @param shared whether others use it too: then it has events that are not the demo's, and parts that somebody restarts
- * @param told hears what a person should know while the demo goes on
+ * @param shared whether the pipeline has other users, and so unrelated events and restarts
+ * @param told receives notices for the user
  */
 public record DemoPipeline(PostgresAddress database, Properties kafka, boolean shared, Consumer<String> told) {
 
-    /** Longer than any restart; Failsafe wants an end. */
+    /** Longer than any restart; Failsafe requires a limit. */
     private static final Duration WITHOUT_END = Duration.ofDays(36_500);
 
     /** One that was started for this demo, and ends with it. */
@@ -33,7 +32,7 @@ public record DemoPipeline(PostgresAddress database, Properties kafka, boolean s
     }
 
     /** @param exit whether the demo has to end by itself */
-    Outages outages(boolean exit) {
-        return shared ? new Outages(exit ? DeliveryWatch.PATIENCE : WITHOUT_END, told) : Outages.FATAL;
+    OutagePolicy outages(boolean exit) {
+        return shared ? new OutagePolicy(exit ? DeliveryWatch.PATIENCE : WITHOUT_END, told) : OutagePolicy.FATAL;
     }
 }

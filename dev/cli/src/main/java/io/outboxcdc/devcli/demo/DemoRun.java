@@ -19,21 +19,21 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** One run of the demo on a pipeline that is up: write, read, show, judge. */
+/** Writes, reads, prints and verifies the events of one demo on a running pipeline. */
 public final class DemoRun {
 
-    /** Waits for a person who wants to end the demo. */
+    /** Waits for the user to stop the demo. */
     @FunctionalInterface
     public interface EndRequest {
         /** Waits until asked to end, or the time is over; true when asked. */
         boolean await(Duration atMost) throws InterruptedException;
     }
 
-    /** Nothing of what was written has arrived. The message says where to look. */
-    public static final class NothingArrives extends RuntimeException {
+    /** No event has arrived. The message says what to check. */
+    public static final class NoDeliveryException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        NothingArrives(String message) {
+        NoDeliveryException(String message) {
             super(message);
         }
     }
@@ -62,8 +62,8 @@ public final class DemoRun {
     /**
      * Prepares a run.
      *
-     * @param commandStart when the person started the command; the first event's time counts from there
-     * @param events how many events to write; without it the run has no end of its own
+     * @param commandStart the origin of the time to the first event
+     * @param events how many to write; empty for no limit
      * @param rate transactions per second
      */
     public DemoRun(Instant commandStart, OptionalLong events, double rate, PrintWriter out) {
@@ -76,11 +76,10 @@ public final class DemoRun {
     }
 
     /**
-     * Writes and reads until all has arrived, nothing arrives any more, or the end is asked for.
+     * Runs until all events have arrived, delivery stalls or the user stops it. Returns whether the verdict is clean.
      *
-     * @param exit end when all events have arrived; otherwise go on showing until the end is asked for
-     * @return whether the verdict is clean
-     * @throws NothingArrives when nothing does within a minute, on a pipeline that was said to run
+     * @param exit whether to return once all events have arrived
+     * @throws NoDeliveryException if an existing pipeline delivers nothing for a minute
      */
     public boolean on(DemoPipeline pipeline, boolean exit, EndRequest end) throws InterruptedException, SQLException {
         lastArrivalNanos.set(System.nanoTime());
@@ -130,15 +129,15 @@ public final class DemoRun {
     private boolean writeAndRead(
             DemoPipeline pipeline, OrderWriters writers, EventReader reader, boolean exit, EndRequest end)
             throws InterruptedException {
-        DeliveryWatch watch = new DeliveryWatch(() -> WhereToLook.on(pipeline), pipeline.told(), System.nanoTime());
+        DeliveryWatch watch = new DeliveryWatch(() -> StallDiagnosis.on(pipeline), pipeline.told(), System.nanoTime());
         while (!end.await(TICK)) {
             reader.check();
             boolean allWritten = writers.await(Duration.ofMillis(1));
             long outstanding = ledger.outstanding();
             boolean silent = watch.isSilent(outstanding, lastArrivalNanos.get(), System.nanoTime());
             if (silent && pipeline.shared() && !hasSeenAnEvent()) {
-                throw new NothingArrives("%d events were written, and none has arrived within %d s. %s"
-                        .formatted(outstanding, DeliveryWatch.PATIENCE.toSeconds(), WhereToLook.on(pipeline)));
+                throw new NoDeliveryException("%d events were written, and none has arrived within %d s. %s"
+                        .formatted(outstanding, DeliveryWatch.PATIENCE.toSeconds(), StallDiagnosis.on(pipeline)));
             }
             watch.tell(outstanding);
             if (allWritten && exit && (outstanding == 0 || silent)) {

@@ -1,5 +1,6 @@
 package io.outboxcdc.devcli.demo;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.sql.Connection;
@@ -10,44 +11,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The demo's business tables, in a schema of their own. Runs at the same time share them, a run after one that was killed
- * goes on with them, and the last one that ends removes them: whoever uses them holds a lock.
- */
+/** The demo's business tables. Concurrent runs share them under a lock, and the last run to end drops them. */
 public final class DemoSchema implements AutoCloseable {
 
-    /** Customers that exist from the start; few, so that writers meet at the same rows. */
+    /** As in {@code demo_tables.sql}. Few, so that writers contend for the same rows. */
     static final int CUSTOMERS = 8;
 
     private static final String LOCK = "hashtextextended('outbox_demo', 0)";
 
-    private static final String CREATE = """
-            DO $create$
-            BEGIN
-                IF to_regclass('outbox_demo.writer') IS NULL THEN
-                    PERFORM pg_advisory_xact_lock(hashtextextended('outbox_demo', 1));
-                    CREATE SCHEMA IF NOT EXISTS outbox_demo;
-                    CREATE TABLE IF NOT EXISTS outbox_demo.customer (
-                        id text PRIMARY KEY, version bigint NOT NULL DEFAULT 0);
-                    CREATE TABLE IF NOT EXISTS outbox_demo.orders (
-                        id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-                        customer_id text NOT NULL REFERENCES outbox_demo.customer,
-                        status text NOT NULL,
-                        version bigint NOT NULL);
-                    CREATE INDEX IF NOT EXISTS orders_open ON outbox_demo.orders (id) WHERE status <> 'SHIPPED';
-                    CREATE TABLE IF NOT EXISTS outbox_demo.writer (
-                        id uuid PRIMARY KEY, transactions bigint NOT NULL DEFAULT 0);
-                    INSERT INTO outbox_demo.customer (id)
-                        SELECT 'C' || n FROM generate_series(1, %d) AS n ON CONFLICT DO NOTHING;
-                END IF;
-            END
-            $create$""".formatted(CUSTOMERS);
+    private static final String CREATE = Sql.script("runtime/demo_tables.sql");
 
-    /** Whoever has just ended may need a moment to let go of the lock. */
-    private static final String LAST_ONE =
+    /** A run that has just ended may still hold the lock briefly. */
+    private static final String DROP_IF_UNUSED =
             "SET lock_timeout = '1s'; SELECT pg_advisory_lock(" + LOCK + "); DROP SCHEMA IF EXISTS outbox_demo CASCADE";
 
-    /** SQLSTATE, see PostgreSQL's documentation, appendix A. */
     private static final String LOCK_NOT_AVAILABLE = "55P03";
 
     private final PostgresAddress database;
@@ -82,13 +59,7 @@ public final class DemoSchema implements AutoCloseable {
         }
     }
 
-    /**
-     * What keeps the demo from using a database; empty when nothing does.
-     *
-     * <p>A database that cannot be reached is left to whoever uses it next.
-     *
-     * @param withOutbox whether the outbox must be there, since nobody will make it
-     */
+    /** Why the demo cannot use a database. Empty if it can, or if the database is unreachable, which its next user reports. */
     public static Optional<String> check(PostgresAddress database, boolean withOutbox) {
         List<String> missing = new ArrayList<>();
         try (Connection connection = database.connect();
@@ -126,7 +97,7 @@ public final class DemoSchema implements AutoCloseable {
         user.close();
         try (Connection connection = database.connect();
                 Statement statement = connection.createStatement()) {
-            statement.execute(LAST_ONE);
+            statement.execute(DROP_IF_UNUSED);
         } catch (SQLException e) {
             if (!LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
                 throw e;

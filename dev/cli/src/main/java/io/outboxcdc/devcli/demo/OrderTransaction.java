@@ -18,7 +18,7 @@ import java.util.UUID;
  */
 public final class OrderTransaction {
 
-    /** An event that was appended; its fate is the transaction's. */
+    /** An appended event, which commits or rolls back with the transaction. */
     record Appended(UUID id, Aggregate aggregate, long version) {}
 
     /** Event types of customers. */
@@ -56,7 +56,7 @@ public final class OrderTransaction {
         }
     }
 
-    /** The oldest open order goes one step on: one event. False when no order is open. */
+    /** Advances the oldest open order: one event. False if no order is open. */
     boolean advanceOrder() throws SQLException {
         try (PreparedStatement update = connection.prepareStatement("""
                 UPDATE outbox_demo.orders SET version = version + 1,

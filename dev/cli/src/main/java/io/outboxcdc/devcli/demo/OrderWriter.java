@@ -13,10 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Writes orders over one connection, and over a new one after a failure. When a connection breaks during a commit, the
- * server is asked afterwards what became of the transaction, so that the ledger holds the truth. For one thread.
- */
+/** Writes orders, and reconnects after a failure. The outcome of an unanswered commit is read back for the ledger. Not thread-safe. */
 final class OrderWriter implements AutoCloseable {
 
     /** A transaction whose commit was sent and not answered, by its number among those of this writer. */
@@ -64,7 +61,7 @@ final class OrderWriter implements AutoCloseable {
         }
     }
 
-    /** Asks once more about a commit that was not answered; where the database is away, it stays out of the ledger. */
+    /** Tries once more to resolve an unanswered commit. If the database is unavailable, the commit stays out of the ledger. */
     @Override
     public void close() {
         // Writers are ended by an interrupt, which would end the login too.

@@ -22,10 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Several writers of orders at once, each with its own connection, which meet at the same customers and orders. About
- * one transaction in twelve is rolled back. What committed goes into the ledger, what was rolled back too.
- */
+/** Concurrent writers that contend for the same rows. About one transaction in twelve rolls back. The ledger records both outcomes. */
 public final class OrderWriters implements AutoCloseable {
 
     /** A transaction failed for another reason than being rolled back on purpose. */
@@ -44,7 +41,7 @@ public final class OrderWriters implements AutoCloseable {
     private final PostgresAddress database;
     private final Ledger ledger;
     private final CommitClock clock;
-    private final Outages outages;
+    private final OutagePolicy outages;
     private final AtomicBoolean failing = new AtomicBoolean();
     private final AtomicLong budget;
     private final RateLimiter<Object> rate;
@@ -58,7 +55,7 @@ public final class OrderWriters implements AutoCloseable {
             CommitClock clock,
             long events,
             double transactionsPerSecond,
-            Outages outages) {
+            OutagePolicy outages) {
         this.database = database;
         this.ledger = ledger;
         this.clock = clock;
@@ -71,7 +68,7 @@ public final class OrderWriters implements AutoCloseable {
     /** Starts to write; the first failure ends it. */
     public static OrderWriters start(
             PostgresAddress database, Ledger ledger, CommitClock clock, long events, double transactionsPerSecond) {
-        return start(database, ledger, clock, events, transactionsPerSecond, Outages.FATAL);
+        return start(database, ledger, clock, events, transactionsPerSecond, OutagePolicy.FATAL);
     }
 
     /**
@@ -86,7 +83,7 @@ public final class OrderWriters implements AutoCloseable {
             CommitClock clock,
             long events,
             double transactionsPerSecond,
-            Outages outages) {
+            OutagePolicy outages) {
         OrderWriters writers = new OrderWriters(database, ledger, clock, events, transactionsPerSecond, outages);
         for (int i = 0; i < WRITERS; i++) {
             writers.writers.add(CompletableFuture.runAsync(writers::write, writers.threads));
@@ -142,14 +139,14 @@ public final class OrderWriters implements AutoCloseable {
     }
 
     private RetryPolicy<Object> retry() {
-        if (outages.patience().isZero()) {
+        if (outages.retryTimeout().isZero()) {
             return RetryPolicy.builder().withMaxRetries(0).build();
         }
         return RetryPolicy.builder()
                 .handle(SQLException.class)
                 .withBackoff(FIRST_PAUSE, LONGEST_PAUSE)
                 .withMaxRetries(-1)
-                .withMaxDuration(outages.patience())
+                .withMaxDuration(outages.retryTimeout())
                 .onFailedAttempt(attempt -> tell(attempt.getLastException()))
                 .build();
     }

@@ -6,7 +6,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Shows on the error stream what is being started, so that nobody waits before a silent screen. */
+/** Prints startup progress to standard error. */
 public final class ConsoleProgress implements StartupProgress {
 
     private final PrintWriter err;

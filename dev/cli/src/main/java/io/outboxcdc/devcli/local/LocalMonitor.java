@@ -22,7 +22,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 
-/** The slot monitor of a local pipeline, in this process, with a configuration file as anybody would write it. */
+/** Runs the slot monitor of a local pipeline in this process, from an ordinary configuration file. */
 public final class LocalMonitor {
 
     private static final String ROLE = "outbox_monitor";
@@ -31,12 +31,7 @@ public final class LocalMonitor {
 
     private LocalMonitor() {}
 
-    /**
-     * Starts it and says where it is, or why it does not start: the pipeline is none the worse for that.
-     *
-     * @param told where the line with its URL goes
-     * @param err where its alerts go
-     */
+    /** Starts the monitor and prints its URL. A failure is printed and does not affect the pipeline. Alerts go to {@code err}. */
     public static Optional<SlotMonitor> start(LocalStack stack, int port, PrintWriter told, PrintWriter err) {
         try {
             SlotMonitor monitor = start(stack, port, new TerminalReceiver(err));

@@ -20,8 +20,8 @@ public final class PipelineStart {
         return arguments.stackOptions(Invocation.home());
     }
 
-    /** A slot without a reader holds WAL, so nobody may be left unaware of one. */
-    public static void tellWhatStays(StackArguments arguments, PrintWriter err) {
+    /** Warns that the slot retains WAL after the pipeline stops. */
+    public static void warnAboutSlot(StackArguments arguments, PrintWriter err) {
         if (arguments.usesGivenDatabase()) {
             err.println(
                     "The slot 'outbox' stays in your database and retains WAL until a connector reads it. To remove it:"

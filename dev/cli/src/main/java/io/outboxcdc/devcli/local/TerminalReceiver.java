@@ -6,7 +6,7 @@ import io.outboxcdc.monitor.alert.Receiver;
 import java.io.PrintWriter;
 import java.util.List;
 
-/** Shows the alerts of a local pipeline where somebody watches it: whoever waits for an event is to see why none comes. */
+/** Prints a local pipeline's alerts to the terminal. */
 final class TerminalReceiver implements Receiver {
 
     private final PrintWriter err;

@@ -6,17 +6,14 @@ import io.outboxcdc.stack.StackProcess;
 import java.io.PrintWriter;
 import java.util.Map;
 
-/**
- * Starts the parts of a pipeline again that have ended, as a service manager would, so that whoever kills some sees the
- * pipeline recover. Used by one thread.
- */
+/** Restarts the components of a local pipeline that have exited, as a service manager would. Not thread-safe. */
 final class ComponentSupervisor {
 
     private final Map<String, StackProcess> parts;
     private final PrintWriter out;
     private final PrintWriter err;
 
-    /** @param parts by the name under which a part's process id is printed; each before those that need it */
+    /** @param parts in dependency order, by the name under which their process ids are printed */
     ComponentSupervisor(Map<String, StackProcess> parts, PrintWriter out, PrintWriter err) {
         this.parts = parts;
         this.out = out;
@@ -24,10 +21,9 @@ final class ComponentSupervisor {
     }
 
     /**
-     * Starts what has ended, unless this thread is interrupted. A part that does not come up while one that it needs has
-     * ended as well has its next chance with the next look.
+     * Restarts exited components, unless interrupted. One whose dependency has also exited is retried by the next call.
      *
-     * @throws StackException if a part does not come up though those before it run, or its start was interrupted
+     * @throws StackException if a component fails to start although its dependencies run, or its start is interrupted
      */
     void look() {
         parts.forEach(this::startAgainIfEnded);

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** Keeps a whole pipeline running and prints where its parts are. */
+/** Keeps a local pipeline running and prints its addresses. */
 @Command(
         name = "up",
         description = {
@@ -30,7 +30,7 @@ import java.util.concurrent.Callable;
         })
 public final class UpCommand implements Callable<Integer> {
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final Interruption interruption;
 
@@ -63,19 +63,19 @@ public final class UpCommand implements Callable<Integer> {
                 err.println("The pipeline runs; logs are in " + stack.workFolder() + ". Press Ctrl-C to stop it.");
                 err.flush();
                 ComponentSupervisor watch = new ComponentSupervisor(parts, out, err);
-                while (!interruption.await(LOOK)) {
+                while (!interruption.await(POLL_INTERVAL)) {
                     interruption.breakingOff(watch::look);
                 }
             } finally {
-                // Before the pipeline ends: what it watches is not to end under it, nor its folder.
+                // The monitor stops before the pipeline and its folder are removed.
                 monitor.ifPresent(SlotMonitor::close);
             }
         }
-        PipelineStart.tellWhatStays(arguments, err);
+        PipelineStart.warnAboutSlot(arguments, err);
         return 0;
     }
 
-    /** The password of an embedded database is made for this run; that of a given one is somebody's secret. */
+    /** Only the generated password of an embedded database may be printed. */
     private String jdbcUrl(LocalStack stack) {
         return arguments.usesGivenDatabase()
                 ? stack.postgres().jdbcUrlWithoutPassword()

@@ -1,8 +1,12 @@
 package io.outboxcdc.admin.internal.jdbc;
 
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -11,9 +15,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** JDBC calls, and quoting for statements that take no parameters. */
 public final class Sql {
@@ -28,6 +35,15 @@ public final class Sql {
     }
 
     private Sql() {}
+
+    /** The bundled copy of a file in {@code sql/}. */
+    public static String script(String name) {
+        try (InputStream file = TableName.class.getResourceAsStream("scripts/" + name)) {
+            return new String(Objects.requireNonNull(file, name).readAllBytes(), UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /** Valid with either setting of {@code standard_conforming_strings}. */
     public static String literal(String text) {

@@ -1,6 +1,9 @@
-package io.outboxcdc.cli.arguments;
+package io.outboxcdc.devcli;
 
 import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.cli.arguments.ConnectArgument;
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.Invocation;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +55,7 @@ class ConnectionSettingsTest {
 
         List<String> addresses() {
             return List.of(
-                    database.address().url().servers().get(0).replace(":5432", ""),
+                    database.address().url().servers().get(0).split(":", -1)[0],
                     kafka.client().getProperty("bootstrap.servers"),
                     connect.url().toString());
         }
@@ -82,7 +85,7 @@ class ConnectionSettingsTest {
                 parse(Map.of("PGHOST", "a,b", "PGPORT", "1,2", "PGDATABASE", "d", "PGUSER", "u", "PGPASSWORD", "p"));
 
         assertThat(probe.database.address().jdbcUrl())
-                .isEqualTo("jdbc:postgresql://a:1,b:2/d?user=u&targetServerType=preferPrimary&password=p");
+                .isEqualTo("jdbc:postgresql://a:1,b:2/d?password=p&targetServerType=preferPrimary&user=u");
         assertThat(parse(Map.of("PGHOST", "/run/postgresql")).database.isGiven())
                 .isFalse();
     }
@@ -107,7 +110,7 @@ class ConnectionSettingsTest {
     @ParameterizedTest
     @ValueSource(strings = {"demo", "up"})
     void theLocalPipelineIgnoresExportedAddresses(String command) {
-        System.setProperty("outbox.home", "..");
+        System.setProperty("outbox.home", "../..");
 
         assertThat(refusal(EXPORTED, command, "--apply-sql")).contains("--apply-sql requires --jdbc-url");
     }

@@ -1,4 +1,4 @@
-package io.outboxcdc.cli.arguments;
+package io.outboxcdc.devcli;
 
 import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.service.PostgresUrl;
@@ -32,11 +32,11 @@ class DatabaseArgumentTest {
                 ",/shop?user=me&password=hunter2"
             })
     void everyCommandRefusesAMistypedUrlBeforeItConnects(String address) {
-        System.setProperty("outbox.home", "..");
+        System.setProperty("outbox.home", "../..");
         for (String command : List.of(
                 "verify --bootstrap-servers=s:1",
                 "maintain",
-                "deploy ../connector-configs/outbox-connector.json",
+                "deploy ../../connector-configs/outbox-connector.json",
                 "up")) {
             assertThat(refusal((command + " --jdbc-url jdbc:postgresql://" + address).split(" ")))
                     .contains("--jdbc-url", "Expected jdbc:postgresql://")

@@ -7,10 +7,10 @@ import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: somebody who looks at the worker when it is the database that is the wrong one. */
-class WhereToLookTest {
+class StallDiagnosisTest {
 
-    private static final WhereToLook.Slot FREE = new WhereToLook.Slot("outbox", false, "12 MB");
-    private static final WhereToLook.Slot READ = new WhereToLook.Slot("other", true, "56 bytes");
+    private static final StallDiagnosis.Slot FREE = new StallDiagnosis.Slot("outbox", false, "12 MB");
+    private static final StallDiagnosis.Slot READ = new StallDiagnosis.Slot("other", true, "56 bytes");
 
     @Test
     void withoutASlotItIsTheDatabase() {
@@ -27,7 +27,7 @@ class WhereToLookTest {
         assertThat(sentence(FREE, READ)).contains("slot other", "a lag of 56 bytes", "kafka:9092", "publication");
     }
 
-    private static String sentence(WhereToLook.Slot... slots) {
-        return WhereToLook.sentence("db:5432/shop", "kafka:9092", List.of(slots));
+    private static String sentence(StallDiagnosis.Slot... slots) {
+        return StallDiagnosis.sentence("db:5432/shop", "kafka:9092", List.of(slots));
     }
 }

@@ -10,13 +10,13 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the database knows about a pipeline that does not deliver, and what a person should look at next. */
-final class WhereToLook {
+/** Suggests what to check when a pipeline does not deliver, based on its slots. */
+final class StallDiagnosis {
 
-    /** A logical slot of the database; {@code behind} is the WAL that it has not confirmed, as a person reads it. */
+    /** A logical slot; {@code behind} is its unconfirmed WAL, formatted for display. */
     record Slot(String name, boolean read, String behind) {}
 
-    private WhereToLook() {}
+    private StallDiagnosis() {}
 
     static String on(DemoPipeline pipeline) {
         PostgresAddress database = pipeline.database();
