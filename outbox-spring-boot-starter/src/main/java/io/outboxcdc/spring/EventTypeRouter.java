@@ -60,7 +60,8 @@ final class EventTypeRouter implements RecordHandler {
             throw new ParkMessageException(noHandler(name) + " Add one and retry the message, or discard it.");
         }
         if (logged.size() < MAX_LOGGED_TYPES && logged.add(name)) {
-            LOG.info(noHandler(name) + " Such messages are skipped, and counted in outbox.inbox.skipped.");
+            LOG.warn(noHandler(name) + " Such messages are skipped, and counted in outbox.inbox.skipped."
+                    + " To keep them, set outbox.inbox.unhandled=park.");
         }
         return Outcome.SKIPPED;
     }

@@ -37,6 +37,11 @@ import javax.sql.DataSource;
 public final class InboxAutoConfiguration {
 
     @Bean
+    static MissingInboxCheck outboxMissingInboxCheck() {
+        return new MissingInboxCheck();
+    }
+
+    @Bean
     InboxDatabase outboxInboxDatabase(
             OutboxProperties properties,
             ListableBeanFactory beans,

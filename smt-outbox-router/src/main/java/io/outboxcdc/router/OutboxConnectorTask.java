@@ -45,7 +45,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private volatile Map<String, Object> offsetLabels = Map.of();
     private volatile Configuration settings = Configuration.empty();
 
-    /** Made by Connect. */
+    /** Called by Kafka Connect. */
     public OutboxConnectorTask() {
         // Connect starts a task from its stored configuration even when the connector has failed.
         DebeziumSupport.require();

@@ -109,6 +109,21 @@ class ListenerRulesIT {
         void on(List<String> array) {}
     }
 
+    static class WithoutInbox {
+        @KafkaListener(topics = "a")
+        void typed(ListenerFixture.OrderPlaced event) {}
+
+        @KafkaListener(topics = "b")
+        void plain(String value) {}
+    }
+
+    @Test
+    void aTypedListenerWithoutTheInboxGetsAWarning(CapturedOutput log) {
+        starts(WithoutInbox.class);
+
+        assertThat(log).containsPattern("WithoutInbox.typed.*" + INBOX).doesNotContain("WithoutInbox.plain");
+    }
+
     @Test
     void anUntypedListenerStartsWithAWarningAboutItsTransaction(CapturedOutput log) {
         starts(Untyped.class);
