@@ -64,7 +64,19 @@ abstract class MessageCommand implements Callable<Integer> {
     public Integer call() {
         DatabaseAddress address = database.address();
         try (Connection connection = address.connect()) {
-            return run(new FailedMessages(connection, inbox(connection), consumer, ids, includeRetrying));
+            TableId inbox = inbox(connection);
+            FailedMessages selected = new FailedMessages(connection, inbox, consumer, ids, includeRetrying);
+            long others = includeRetrying
+                    ? 0
+                    : new FailedMessages(connection, inbox, consumer, ids, true)
+                                    .count()
+                                    .total()
+                            - selected.count().total();
+            if (others > 0) {
+                output.put("retrying", others);
+                output.say("Failing but not parked: " + others + ". Select them with --include-retrying.");
+            }
+            return run(selected);
         } catch (SQLException e) {
             throw new OperationException(
                     address, e, "Use a member of the inbox's consumer role, such as inbox_consumer.");

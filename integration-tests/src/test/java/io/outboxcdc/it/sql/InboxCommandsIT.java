@@ -47,6 +47,15 @@ class InboxCommandsIT extends EachPostgresVersion {
     }
 
     @Test
+    void messagesThatAreStillRetriedAreMentioned() throws SQLException {
+        receive(Inbox.of("billing"), "a1");
+        database.run("UPDATE inbox_message SET state = 'waiting', next_attempt_at = now()");
+
+        assertThat(inbox(0, "list --output=json")).contains("\"retrying\":1");
+        inbox(3, "list --include-retrying");
+    }
+
+    @Test
     void retryAndDiscardReleaseTheLaterMessagesOfOneConsumer() throws Exception {
         InboxReceiver billing = receive(Inbox.of("billing"), "a'1", "a2", "b1", "b2");
         receive(Inbox.of("mail"), "b1");
