@@ -193,7 +193,9 @@ class RelayToolsIT {
             await().atMost(SOON)
                     .until(() -> get(client, monitor, "health/ready").statusCode() == 200);
 
-            assertThat(get(client, monitor, "api/status").body()).isEqualTo("{\"slots\":[],\"connectors\":[]}");
+            assertThat(get(client, monitor, "api/status").body())
+                    .startsWith("{\"slots\":[],\"connectors\":[],\"verdict\":")
+                    .endsWith("\"conditions\":[]}");
             assertThat(get(client, monitor, "metrics").body())
                     .contains("outbox_slot_database_up{database=\"shop\"} 1")
                     .doesNotContain("outbox_slot_state");

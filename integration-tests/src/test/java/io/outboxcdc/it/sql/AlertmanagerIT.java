@@ -18,7 +18,6 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -158,9 +157,9 @@ class AlertmanagerIT {
         shop.run("SELECT pg_drop_replication_slot('outbox')");
 
         try (SlotMonitor monitor = watch(shop, shop)) {
-            await().atMost(SOON).until(() -> page(monitor).contains("OutboxSlotMissing"));
+            await().atMost(SOON).until(() -> firing(monitor).contains("OutboxSlotMissing"));
             shop.run("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
-            await().atMost(SOON).until(() -> !page(monitor).contains("OutboxSlotMissing"));
+            await().atMost(SOON).until(() -> !firing(monitor).contains("OutboxSlotMissing"));
 
             launch(program, url.replace("http://", ""));
 
@@ -170,10 +169,10 @@ class AlertmanagerIT {
         }
     }
 
-    private static String page(SlotMonitor monitor) throws IOException {
+    private static String firing(SlotMonitor monitor) throws IOException {
         try (InputStream stream =
                 URI.create(monitor.url() + "api/detail").toURL().openStream()) {
-            return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+            return new ObjectMapper().readTree(stream).required("alerts").toString();
         }
     }
 

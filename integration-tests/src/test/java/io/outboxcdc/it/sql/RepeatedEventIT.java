@@ -33,7 +33,8 @@ class RepeatedEventIT {
 
     @Test
     void itIsLeftOutOnlyWhereCreatedAtIsTheSameToo() throws SQLException {
-        String statement = DocumentedSql.of("how-to/write-events.md").get(2);
+        String statement = DocumentedSql.of("how-to/write-events.md", "SQL from any language")
+                .get(2);
         assertThat(statement).contains("ON CONFLICT DO NOTHING");
         String withTime = statement
                 .replace("payload)", "payload, created_at)")

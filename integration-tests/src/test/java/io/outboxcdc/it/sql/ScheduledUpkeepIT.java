@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.monitor.config.ConfigurationReader;
@@ -97,14 +98,14 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
                 "database.test.upkeep.interval=200ms",
                 "alert.OutboxUpkeepFailing.for=1s",
                 "alert.resolve.after=1s")) {
-            await().atMost(SOON).until(() -> detail(monitor).contains("OutboxUpkeepFailing"));
-            assertThat(detail(monitor)).contains("The last maintenance run failed: ERROR: permission denied");
+            await().atMost(SOON).until(() -> alerts(monitor).contains("OutboxUpkeepFailing"));
+            assertThat(alerts(monitor)).contains("The last maintenance run failed: ERROR: permission denied");
             assertThat(metric(monitor, "upkeep_rounds_total\\{database=\"test\",outcome=\"failed\"}"))
                     .isPositive();
 
             database.run("GRANT outbox_owner TO " + Upkeep.ROLE);
             await().atMost(SOON).until(() -> metric(monitor, "upkeep_failing\\{database=\"test\"}") == 0);
-            await().atMost(SOON).until(() -> !detail(monitor).contains("OutboxUpkeepFailing"));
+            await().atMost(SOON).until(() -> !alerts(monitor).contains("OutboxUpkeepFailing"));
         }
     }
 
@@ -114,21 +115,21 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
                 start("alert.OutboxPartitionsShort.for=0s", "alert.OutboxPartitionsEndSoon.for=0s")) {
             await().atMost(SOON).until(() -> metric(monitor, "samples_total") > 1);
             assertThat(ahead(monitor)).as("upkeep has run").isGreaterThanOrEqualTo(1);
-            assertThat(detail(monitor)).doesNotContain("OutboxPartitions");
+            assertThat(alerts(monitor)).doesNotContain("OutboxPartitions");
         }
         dropPartitionsFromDayOn(4);
         try (SlotMonitor monitor =
                 start("alert.OutboxPartitionsShort.for=0s", "alert.OutboxPartitionsEndSoon.for=0s")) {
-            await().atMost(SOON).until(() -> detail(monitor).contains("OutboxPartitionsShort"));
+            await().atMost(SOON).until(() -> alerts(monitor).contains("OutboxPartitionsShort"));
             assertThat(ahead(monitor)).isBetween(0.4, 0.6);
-            assertThat(detail(monitor))
+            assertThat(alerts(monitor))
                     .contains("The outbox has partitions for the next 3 days")
                     .doesNotContain("EndSoon");
         }
         dropPartitionsFromDayOn(0);
         try (SlotMonitor monitor =
                 start("alert.OutboxPartitionsShort.for=0s", "alert.OutboxPartitionsEndSoon.for=0s")) {
-            await().atMost(SOON).until(() -> detail(monitor).contains("OutboxPartitionsEndSoon"));
+            await().atMost(SOON).until(() -> alerts(monitor).contains("OutboxPartitionsEndSoon"));
             assertThat(ahead(monitor)).isZero();
         }
     }
@@ -160,13 +161,13 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
         String old = upkeep.pastPartition(30);
         try (SlotMonitor monitor = start("alert.OutboxEventsOwed.for=0s")) {
             await().atMost(SOON).until(() -> metric(monitor, "database_up\\{database=\"test\"}") == 1);
-            assertThat(detail(monitor)).doesNotContain("OutboxEventsOwed");
+            assertThat(alerts(monitor)).doesNotContain("OutboxEventsOwed");
 
             database.run(fault, Upkeep.insertFrom(30));
-            await().atMost(SOON).until(() -> detail(monitor).contains(alert));
+            await().atMost(SOON).until(() -> alerts(monitor).contains(alert));
             database.run(repair);
 
-            await().atMost(SOON).until(() -> detail(monitor).contains("OutboxEventsOwed"));
+            await().atMost(SOON).until(() -> alerts(monitor).contains("OutboxEventsOwed"));
         }
         removeWhatMayGo();
         assertThat(upkeep.exists(old)).isTrue();
@@ -181,7 +182,7 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
     void aMonitorThatMayNotOrLooksAtTheWrongNameNotesNothing(String setting) throws Exception {
         database.run("ALTER PUBLICATION outbox DROP TABLE outbox");
         try (SlotMonitor monitor = start(setting)) {
-            await().atMost(SOON).until(() -> detail(monitor).contains("OutboxPublicationBroken"));
+            await().atMost(SOON).until(() -> alerts(monitor).contains("OutboxPublicationBroken"));
         }
 
         assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("f");
@@ -232,8 +233,11 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
         return text(monitor, "metrics");
     }
 
-    private String detail(SlotMonitor monitor) throws Exception {
-        return text(monitor, "api/detail");
+    private String alerts(SlotMonitor monitor) throws Exception {
+        return new ObjectMapper()
+                .readTree(text(monitor, "api/detail"))
+                .required("alerts")
+                .toString();
     }
 
     /** The value of a series; -1 while it is not there. */
