@@ -87,7 +87,8 @@ public record SlotMemory(
                 .map(oid -> PublicationId.of(server, oid))
                 .or(() -> publication);
         Optional<Lsn> recreatedAt = publicationMadeAnew.filter(position -> isOf(server, position));
-        if (found.isEmpty()) {
+        // A slot that is being created has no position yet, and must not erase that of its predecessor.
+        if (found.flatMap(SlotFacts::confirmed).isEmpty()) {
             Optional<Lsn> last = unread.or(() -> confirmed);
             return new SlotMemory(
                     seen,

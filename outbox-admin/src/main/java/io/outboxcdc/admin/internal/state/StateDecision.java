@@ -68,8 +68,7 @@ public final class StateDecision {
                     SlotState.MISSING,
                     "there is no logical slot " + sample.expected().slot() + " in this database"
                             + (server.inRecovery() ? ", which is a standby" : ""),
-                    "Stop the connector and delete its offsets; it must not start before the slot exists. Recreate the"
-                            + " slot and replay the events: " + replayAdvice(sample));
+                    "Recreate the slot and replay the events: " + replayAdvice(sample));
         }
         Found found = new Found(server, slot.get());
         return checks.stream()
@@ -94,12 +93,12 @@ public final class StateDecision {
         return finding(
                 SlotState.LOST,
                 "the slot can never be read again: " + why,
-                "Stop the connector, delete its offsets, and replay the events: " + replayAdvice(sample));
+                "Recreate the slot and replay the events: " + replayAdvice(sample));
     }
 
     private static Optional<StateFinding> isOffsetAhead(Observation sample) {
         String next =
-                "Do not restart the connector: it would skip everything up to that position. Find out whether this"
+                "Do not restart the connector: Debezium's own class would skip everything up to that position. Find out whether this"
                         + " is the right server, restored or failed over.";
         if (sample.serverChange().isPresent()) {
             return finding(
@@ -145,8 +144,8 @@ public final class StateDecision {
                         + ", but the connector had only reached " + gap.offset() + ": events in "
                         + Words.bytes(gap.bytes())
                         + " of WAL are not delivered, unless they were replayed",
-                "If outboxctl slot recreate is replaying them, or just did, this resolves by itself. Otherwise stop"
-                        + " the connector, delete its offsets, and replay the events: " + replayAdvice(sample)
+                "If outboxctl slot recreate is replaying them, or just did, this resolves by itself. Otherwise"
+                        + " replay the events: " + replayAdvice(sample)
                         + " After a manual replay, register the slot: DELETE FROM outbox_slot WHERE slot_name = '"
                         + sample.expected().slot() + "', then apply 50_grants.sql.");
     }
@@ -168,13 +167,12 @@ public final class StateDecision {
                         + " that connector "
                         + ConnectorCauses.name(sample) + " has stored: " + Words.bytes(gap.bytes())
                         + " of WAL will never be delivered" + asLastSeen(sample),
-                "Do not restart the connector: it would skip these events. Stop it, delete its offsets, and replay"
-                        + " the events: " + replayAdvice(sample));
+                "Do not restart the connector or delete its offset. Replay" + " the events: " + replayAdvice(sample));
     }
 
     /** The position of an advanced or recreated slot does not show what was delivered. */
     private static String replayAdvice(Observation sample) {
-        return "outboxctl slot recover does all of that in one step."
+        return "outboxctl slot recover does that in one step."
                 + " Without Connect's REST API, use outboxctl slot recreate --replay-since TIME, where TIME is that of the last event known to be in"
                 + " Kafka minus your longest transaction"
                 + sample.memory()

@@ -45,6 +45,7 @@ public final class SampleBuilder {
     private Optional<String> invalidation = Optional.empty();
     private boolean failover;
     private long confirmedBehind;
+    private boolean beingCreated;
     private long restartBehind;
     private OptionalLong safeWalSize = OptionalLong.empty();
     private double replyAge = 1;
@@ -133,6 +134,11 @@ public final class SampleBuilder {
 
     SampleBuilder failover() {
         failover = true;
+        return this;
+    }
+
+    public SampleBuilder beingCreated() {
+        beingCreated = true;
         return this;
     }
 
@@ -490,7 +496,9 @@ public final class SampleBuilder {
                         failover,
                         false,
                         Optional.of(LogSequenceNumber.valueOf(head - restartBehind)),
-                        Optional.of(LogSequenceNumber.valueOf(head - confirmedBehind))),
+                        beingCreated
+                                ? Optional.empty()
+                                : Optional.of(LogSequenceNumber.valueOf(head - confirmedBehind))),
                 walStatus,
                 safeWalSize,
                 10,

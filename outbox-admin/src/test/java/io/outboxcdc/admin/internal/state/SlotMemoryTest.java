@@ -138,6 +138,17 @@ class SlotMemoryTest {
         assertThat(other.publicationMadeAnew()).isEmpty();
     }
 
+    @Test
+    void aSampleDuringTheCreationOfASlotDoesNotHideTheGapBeforeIt() {
+        SlotMemory before =
+                remember(SlotMemory.begin(NOW), NOW, healthy().inactive().unconfirmed(MB), Optional.empty());
+        SlotMemory during = remember(before, LATER, healthy().beingCreated(), Optional.empty());
+
+        SlotMemory after = remember(during, LATER, healthy().inactive(), Optional.empty());
+
+        assertThat(after.mismatch().flatMap(Mismatch::gap).map(Gap::bytes)).contains(MB);
+    }
+
     /** What would break: while Kafka Connect is silent, people are told to start the connector, which makes the loss final. */
     @Test
     void aSlotThatMovesWithoutAReaderIsBeyondItsConnectorsOffset() {
