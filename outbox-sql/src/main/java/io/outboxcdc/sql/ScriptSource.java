@@ -26,6 +26,7 @@ final class ScriptSource {
             "30_publication.sql",
             "40_slot.sql",
             "50_grants.sql",
+            "55_holds.sql",
             "60_table_free.sql",
             "65_polling.sql",
             "70_inbox.sql");

@@ -32,7 +32,8 @@ public interface Choice {
     /** What becomes of a row that makes no legal event. */
     enum OnInvalidEvent implements Choice {
         DEAD_LETTER,
-        FAIL;
+        FAIL,
+        HOLD;
     }
 
     /** What becomes of a row that was read by a snapshot. */

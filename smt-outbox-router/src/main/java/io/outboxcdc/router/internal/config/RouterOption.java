@@ -230,7 +230,15 @@ public enum RouterOption {
             OptionKind.text("dead-letter", Check.oneOf(Choice.OnInvalidEvent.class)),
             HIGH,
             "How to handle an invalid row: dead-letter sends it to dead.letter.topic and continues; fail"
-                    + " fails the task, which preserves the aggregate's order."),
+                    + " fails the task, which preserves the aggregate's order; hold sends it to dead.letter.topic and"
+                    + " delays only the later events of its aggregate. hold needs OutboxConnector or the relay."),
+    MAX_HELD(
+            "hold.max.aggregates",
+            Group.SAFETY,
+            "Maximum number of held aggregates",
+            OptionKind.number(100_000, Check.COUNT),
+            LOW,
+            "With on.invalid.event=hold, how many aggregate ids a task may hold. One more fails the task, and loses nothing."),
     DEAD_LETTER_TOPIC(
             "dead.letter.topic",
             Group.SAFETY,

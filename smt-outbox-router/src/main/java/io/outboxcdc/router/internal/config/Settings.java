@@ -20,6 +20,7 @@ public record Settings(
         Routing routing,
         Optional<String> eventTypeHeader,
         Choice.OnInvalidEvent onInvalidEvent,
+        int maxHeldAggregates,
         String deadLetterTopic,
         int maxRecordBytes,
         int lastPartition,

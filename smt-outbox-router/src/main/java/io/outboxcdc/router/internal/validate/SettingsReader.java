@@ -118,6 +118,7 @@ public final class SettingsReader {
                         values.get(RouterOption.MAX_TOPICS.key) instanceof Integer max ? max : Integer.MAX_VALUE),
                 typeHeader,
                 Choice.parse(Choice.OnInvalidEvent.class, required(RouterOption.ON_INVALID)),
+                (Integer) value(RouterOption.MAX_HELD),
                 required(RouterOption.DEAD_LETTER_TOPIC),
                 (Integer) value(RouterOption.MAX_BYTES),
                 values.get(RouterOption.TOPIC_PARTITIONS.key) instanceof Integer partitions

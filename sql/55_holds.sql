@@ -1,0 +1,83 @@
+-- 55  Strict order: the events that wait after a dead letter with on.invalid.event=hold.
+-- PostgreSQL 14 to 18. May be applied again at any time. Needs only scripts 10 and 15, so it also suits your own outbox table.
+--
+--   outbox_waiting        view: the held events, without payloads
+--   outbox_hold_decision  letters that an operator gave up; the publisher then releases their followers
+--
+-- Only the publisher changes the other tables. The connector numbers its steps and stores the current number in its offset.
+-- At each start it undoes the later steps, so these tables agree with Kafka after a crash.
+--
+-- Settings: none.
+
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
+
+DO $held$
+BEGIN
+    IF to_regclass('public.outbox_held') IS NOT NULL THEN
+        RETURN;
+    END IF;
+    CREATE TABLE public.outbox_held (
+        entry          bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+        slot_name      text        NOT NULL, -- empty for the polling relay
+        hold_key       uuid        NOT NULL, -- a digest of aggregate_id, which can be too long for an index
+        aggregate_type text        NOT NULL, -- up to 255 characters; empty for a letter that holds its key under every type
+        aggregate_id   text        NOT NULL,
+        place          bigint      NOT NULL, -- the order among the events of one key
+        event_id       text        NOT NULL,
+        source_lsn     text        NOT NULL, -- as in the letter's header
+        reason         text,                 -- of a dead letter; NULL for a follower
+        held_at        timestamptz NOT NULL DEFAULT now(),
+        added_step     bigint      NOT NULL,
+        removed_step   bigint,
+        schema_id      uuid,
+        change         bytea                 -- a follower's change record
+    );
+    CREATE INDEX ON public.outbox_held (hold_key, slot_name, aggregate_type, place) WHERE removed_step IS NULL;
+    CREATE INDEX ON public.outbox_held (hold_key) WHERE reason IS NOT NULL;
+    CREATE INDEX ON public.outbox_held (removed_step) WHERE removed_step IS NOT NULL;
+    CREATE INDEX ON public.outbox_held USING hash (event_id);
+
+    CREATE TABLE public.outbox_hold_schema (
+        schema_id  uuid  PRIMARY KEY,
+        definition bytea NOT NULL
+    );
+
+    CREATE TABLE public.outbox_hold_reader (
+        slot_name      text   PRIMARY KEY,
+        first_step     bigint NOT NULL DEFAULT 0, -- of the current stream; fences earlier tasks
+        committed_step bigint NOT NULL DEFAULT 0, -- steps up to this one are final
+        version        bigint NOT NULL DEFAULT 0, -- counts writes, which reveals those lost in a failover
+        undone_after   bigint NOT NULL DEFAULT 0,
+        undone_before  bigint NOT NULL DEFAULT 0
+    );
+
+    CREATE TABLE public.outbox_hold_decision (
+        decision     bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+        event_id     text        NOT NULL,
+        source_lsn   text        NOT NULL,
+        new_event_id text, -- set if the event was not given up, but redriven under this id
+        decided_at   timestamptz NOT NULL DEFAULT now()
+    );
+    CREATE INDEX ON public.outbox_hold_decision USING hash (event_id);
+
+    CREATE VIEW public.outbox_waiting AS
+    SELECT slot_name, aggregate_type, aggregate_id, place, event_id, source_lsn, reason, held_at
+    FROM public.outbox_held WHERE removed_step IS NULL;
+
+    COMMENT ON TABLE public.outbox_held IS 'Undelivered events, with their payloads. Deleting a row loses its event.';
+    COMMENT ON VIEW public.outbox_waiting IS 'Dead letters that hold an aggregate (with a reason), and their followers.';
+END
+$held$;
+
+CALL public.outbox_adopt(ARRAY['public.outbox_held', 'public.outbox_hold_schema', 'public.outbox_hold_reader',
+    'public.outbox_hold_decision', 'public.outbox_waiting'], '{}');
+
+GRANT SELECT, INSERT, UPDATE, DELETE ON public.outbox_held TO outbox_cdc;
+GRANT SELECT, INSERT, UPDATE ON public.outbox_hold_reader TO outbox_cdc;
+GRANT SELECT, INSERT ON public.outbox_hold_schema TO outbox_cdc;
+GRANT SELECT ON public.outbox_hold_decision TO outbox_cdc;
+GRANT SELECT ON public.outbox_waiting TO outbox_cdc, outbox_monitor;
+
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;
