@@ -47,6 +47,7 @@ BEGIN
     CREATE TABLE public.outbox_hold_reader (
         slot_name      text   PRIMARY KEY,
         first_step     bigint NOT NULL DEFAULT 0, -- of the current stream; fences earlier tasks
+        start_lsn      bigint NOT NULL DEFAULT 0, -- where that stream started
         committed_step bigint NOT NULL DEFAULT 0, -- steps up to this one are final
         version        bigint NOT NULL DEFAULT 0, -- counts writes, which reveals those lost in a failover
         undone_after   bigint NOT NULL DEFAULT 0,

@@ -3,6 +3,7 @@ package io.outboxcdc.router;
 import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnector;
 import io.outboxcdc.router.internal.delivery.GuardOption;
+import io.outboxcdc.router.internal.hold.HoldOptions;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Task;
@@ -40,6 +41,11 @@ public final class OutboxConnector extends PostgresConnector {
     protected Map<String, ConfigValue> validateAllFields(Configuration config) {
         Map<String, ConfigValue> values = new HashMap<>(super.validateAllFields(config));
         values.putAll(GuardOption.addTo(new ConfigDef()).validateAll(config.asMap()));
+        HoldOptions hold = new HoldOptions(config.asMap());
+        if (!hold.problems().isEmpty()) {
+            String option = hold.option().orElseThrow();
+            values.put(option, new ConfigValue(option, config.getString(option), List.of(), hold.problems()));
+        }
         return values;
     }
 

@@ -16,9 +16,11 @@ import io.debezium.schema.DatabaseSchema;
 import io.debezium.spi.snapshot.Snapshotter;
 import io.outboxcdc.router.internal.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.continuity.StartErrors;
+import io.outboxcdc.router.internal.continuity.StreamSettings;
 import io.outboxcdc.router.internal.decode.Envelope;
 import io.outboxcdc.router.internal.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.delivery.StreamErrors;
+import io.outboxcdc.router.internal.hold.TaskGate;
 import io.outboxcdc.router.internal.offset.CommitThrottle;
 import io.outboxcdc.router.internal.tuning.BacklogPacer;
 import io.outboxcdc.router.internal.tuning.IdentityRecord;
@@ -38,6 +40,7 @@ import java.util.Optional;
 public final class OutboxConnectorTask extends PostgresConnectorTask {
 
     private final ContinuityGuard continuity = new ContinuityGuard();
+    private final TaskGate gate = new TaskGate();
     private final StreamErrors errors = new StreamErrors(System::nanoTime);
     private final CommitThrottle commits = new CommitThrottle(System::nanoTime);
     private volatile Optional<DeliveryGuard> guard = Optional.empty();
@@ -94,6 +97,11 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         ContinuityGuard.Start start;
         try {
             start = continuity.start(settings, postgres, snapshotter, () -> storedOffset(partition), offsetLabels);
+            gate.start(
+                    StreamSettings.of(settings, postgres),
+                    settings.asMap(),
+                    start,
+                    guard.filter(DeliveryGuard::isTransactional).isPresent());
         } catch (RetriableException e) {
             throw errors.classify(e);
         }
@@ -112,7 +120,10 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     @Override
     protected Offsets<PostgresPartition, PostgresOffsetContext> getPreviousOffsets(
             Partition.Provider<PostgresPartition> provider, OffsetContext.Loader<PostgresOffsetContext> loader) {
-        return super.getPreviousOffsets(provider, stored -> loader.load(continuity.confirmable(stored)));
+        return super.getPreviousOffsets(provider, stored -> {
+            gate.committed(stored);
+            return loader.load(continuity.confirmable(stored));
+        });
     }
 
     @Override
@@ -120,6 +131,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         try {
             super.doStop();
         } finally {
+            gate.stop();
             continuity.stop();
         }
     }
@@ -127,6 +139,10 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     @Override
     public List<SourceRecord> doPoll() throws InterruptedException {
         guard.ifPresent(DeliveryGuard::beforePoll);
+        return gate.poll(this::readBatch);
+    }
+
+    private List<SourceRecord> readBatch() throws InterruptedException {
         List<SourceRecord> undelivered = readStream();
         // Heartbeats prove nothing: Debezium sends one at every restart.
         if (undelivered.stream().anyMatch(record -> Envelope.isChange(record.valueSchema()))) {

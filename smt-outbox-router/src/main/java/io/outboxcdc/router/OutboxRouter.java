@@ -10,6 +10,7 @@ import io.outboxcdc.router.internal.decode.ChangeReader;
 import io.outboxcdc.router.internal.decode.DropRule;
 import io.outboxcdc.router.internal.decode.OutboxEvent;
 import io.outboxcdc.router.internal.header.EventHeader;
+import io.outboxcdc.router.internal.hold.EventGate;
 import io.outboxcdc.router.internal.metrics.FallbackMetrics;
 import io.outboxcdc.router.internal.metrics.LocalCounts;
 import io.outboxcdc.router.internal.metrics.RouterMetric;
@@ -101,6 +102,16 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         if (current == null) {
             throw new IllegalStateException("OutboxRouter has not been configured; call configure before apply.");
         }
+        if (current.settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD) {
+            EventGate gate = EventGate.current();
+            if (!gate.admits(record)) {
+                return null;
+            }
+            Verdict.DeadLetter earlier = gate.earlierVerdict(record).orElse(null);
+            if (earlier != null) {
+                return deadLetter(record, earlier, current.settings);
+            }
+        }
         Change change = current.reader.read(record);
         if (change instanceof OutboxEvent event) {
             return route(record, event, current);
@@ -116,7 +127,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
     }
 
     /** Even a bug in the router produces a dead letter, so that one row cannot block later ones. */
-    private R route(R record, OutboxEvent event, Plan current) {
+    private @Nullable R route(R record, OutboxEvent event, Plan current) {
         Verdict verdict;
         try {
             verdict = current.rules.evaluate(event);
@@ -152,7 +163,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         return published;
     }
 
-    private R deadLetter(R record, Verdict.DeadLetter letter, Settings settings) {
+    private @Nullable R deadLetter(R record, Verdict.DeadLetter letter, Settings settings) {
         if (settings.onInvalidEvent() == Choice.OnInvalidEvent.FAIL) {
             throw new DataException(
                     DeadLetterRecord.message(letter) + " To send such rows to a dead-letter topic instead," + " set "
@@ -163,6 +174,9 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
             throw new DataException(DeadLetterRecord.message(letter)
                     + " This logical message is too large for a dead letter and is not stored in a table. Raise "
                     + RouterOption.MAX_BYTES.key + " and the producer, topic and broker limits.");
+        }
+        if (!EventGate.current().recordLetter(record, letter, dead.complete())) {
+            return null;
         }
         counts.deadLetter(letter.reason());
         return record.newRecord(

@@ -11,6 +11,7 @@ import io.outboxcdc.router.internal.offset.LsnTally;
 import io.outboxcdc.router.internal.offset.ResumePoint;
 import io.outboxcdc.router.internal.offset.SourceOffset;
 import io.outboxcdc.router.internal.offset.StoredPosition;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
@@ -42,8 +43,12 @@ public final class ContinuityGuard {
      *
      * @param offset replaces the stored one; empty for none
      * @param established false if the slot is trusted without evidence
+     * @param stored the offset that Kafka has, with its labels
+     * @param position where the stream starts; 0 at the slot's creation
+     * @param skipsAhead whether that is after the stored offset
      */
-    public record Start(Map<String, ?> offset, boolean established) {}
+    public record Start(
+            Map<String, ?> offset, boolean established, Map<String, ?> stored, long position, boolean skipsAhead) {}
 
     /** Keeps the reconnect that follows a snapshot from taking another. */
     public Configuration effective(Configuration config) {
@@ -96,7 +101,27 @@ public final class ContinuityGuard {
         resumePoint = !snapshot && check.decision() instanceof Resume ? ResumePoint.of(stored) : Optional.empty();
         return new Start(
                 snapshot || position == 0 ? stored : SourceOffset.startingAt(stored, position, time),
-                !(check.decision() instanceof TrustSlot));
+                !(check.decision() instanceof TrustSlot),
+                check.stored(),
+                position,
+                !(check.decision() instanceof Resume)
+                        && (position == 0
+                                || position
+                                        > StoredPosition.of(stored)
+                                                .map(StoredPosition::commit)
+                                                .orElse(0L)));
+    }
+
+    /** Suspends retention, and returns the failure for a gap that another check has found. */
+    public static ConnectException gap(StreamSettings settings, String problem) throws SQLException {
+        try (Session session = Session.plain(settings)) {
+            SlotRegistry registry = SlotRegistry.find(session, settings);
+            return StartCheck.failure(
+                    settings,
+                    new Decision.Fail(Decision.Code.OFFSET_GAP, problem),
+                    registry,
+                    registry.read(session, settings.slot()));
+        }
     }
 
     /** Returns the polled records that Kafka does not have yet. */

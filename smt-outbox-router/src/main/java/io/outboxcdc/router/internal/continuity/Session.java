@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** One connection with the connector's credentials. Unlike Debezium's it never reconnects, so all answers are from one server. */
-record Session(Connection jdbc) implements AutoCloseable {
+public record Session(Connection jdbc) implements AutoCloseable {
 
     static final String NAME = "Outbox continuity check";
 
@@ -22,11 +22,11 @@ record Session(Connection jdbc) implements AutoCloseable {
     private static final Pattern OUTAGE = Pattern.compile("(08|53|57)...");
 
     @FunctionalInterface
-    interface RowReader<T> {
+    public interface RowReader<T> {
         T read(ResultSet row) throws SQLException;
     }
 
-    static Session plain(StreamSettings settings) throws SQLException {
+    public static Session plain(StreamSettings settings) throws SQLException {
         return open(settings.jdbc().edit());
     }
 
@@ -45,7 +45,7 @@ record Session(Connection jdbc) implements AutoCloseable {
         return new Session(new PostgresConnection(JdbcConfiguration.adapt(settings.build()), NAME).connection(false));
     }
 
-    <T> List<T> list(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
+    public <T> List<T> list(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
         try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
             for (int i = 0; i < parameters.length; i++) {
                 statement.setObject(i + 1, parameters[i]);
@@ -60,12 +60,12 @@ record Session(Connection jdbc) implements AutoCloseable {
         }
     }
 
-    <T> T one(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
+    public <T> T one(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
         return list(sql, reader, parameters).get(0);
     }
 
     /** The first row, or nothing if the server refuses. Managed services refuse functions, each with its own SQLSTATE. */
-    <T> Optional<T> ifAllowed(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
+    public <T> Optional<T> ifAllowed(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
         try {
             return list(sql, reader, parameters).stream().findFirst();
         } catch (SQLException e) {

@@ -57,7 +57,7 @@ record StartCheck(Map<String, ?> stored, ServerFacts server, SlotRegistry regist
             throw new RetriableException("Waiting to read slot " + settings.slot() + ": " + wait.reason() + ".");
         }
         if (check.decision instanceof Fail fail) {
-            throw check.failure(settings, fail);
+            throw failure(settings, fail, check.registry, check.server.registration());
         }
         if (probed) {
             // Debezium would wait for slot.retry.delay.ms.
@@ -68,14 +68,16 @@ record StartCheck(Map<String, ?> stored, ServerFacts server, SlotRegistry regist
         return check;
     }
 
-    private ConnectException failure(StreamSettings settings, Fail fail) throws SQLException {
+    static ConnectException failure(
+            StreamSettings settings, Fail fail, SlotRegistry registry, Optional<ServerFacts.Registration> registration)
+            throws SQLException {
         // A wrong address must not suspend the retention of another cluster.
-        if (server.registration().isPresent()
+        if (registration.isPresent()
                 && fail.code() != Code.OFFSET_OF_ANOTHER_SERVER
                 && fail.code() != Code.SHARD_CUTOVER_GAP) {
             try (Session session = Session.plain(settings)) {
                 registry.markReplayPending(
-                        session, settings.slot(), server.registration().get().at());
+                        session, settings.slot(), registration.get().at());
             }
         }
         String recover = "outboxctl slot recover --connector " + settings.connector();

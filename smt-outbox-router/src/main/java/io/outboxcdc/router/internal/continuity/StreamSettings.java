@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * @param trustsSlot whether the operator told Debezium to follow the slot wherever it is
  * @param slotMayLead whether the slot can pass the offset without that being a fault
  */
-record StreamSettings(
+public record StreamSettings(
         String connector,
         String slot,
         String publication,
@@ -27,7 +27,7 @@ record StreamSettings(
 
     private static final String FLUSH_MODE = "lsn.flush.mode";
 
-    static StreamSettings of(Configuration config, PostgresConnectorConfig parsed) {
+    public static StreamSettings of(Configuration config, PostgresConnectorConfig parsed) {
         boolean trustsSlot =
                 Set.of("trust_slot", "trust_greater_lsn").contains(keyword(config, "offset.mismatch.strategy"));
         // A Debezium without the option may leave the driver to confirm keepalives.

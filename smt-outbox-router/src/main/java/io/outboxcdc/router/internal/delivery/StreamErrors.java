@@ -90,7 +90,7 @@ public final class StreamErrors {
                 : error;
     }
 
-    private static boolean isOutage(SQLException error) {
+    public static boolean isOutage(SQLException error) {
         return OUTAGE.matcher(error.getSQLState()).matches()
                 || NOT_READY.matcher(String.valueOf(error.getMessage())).find();
     }

@@ -1,0 +1,51 @@
+package io.outboxcdc.router.internal.hold;
+
+import io.outboxcdc.router.internal.route.Verdict;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.errors.ConnectException;
+
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The router's link to its task. This base class stands for a task that keeps no state, such as Debezium's own. Connect applies
+ * transforms on the thread that polls the task, so the task binds its gate to that thread.
+ */
+public class EventGate {
+
+    private static final EventGate NONE = new EventGate();
+    private static final ThreadLocal<EventGate> BOUND = new ThreadLocal<>();
+
+    public static EventGate current() {
+        return Objects.requireNonNullElse(BOUND.get(), NONE);
+    }
+
+    final void bind() {
+        BOUND.set(this);
+    }
+
+    static void unbind() {
+        BOUND.remove();
+    }
+
+    /** With {@code hold}, whether a record may proceed. Otherwise the router drops it, and the task offers it again later. */
+    public boolean admits(ConnectRecord<?> record) {
+        throw new ConnectException(
+                "HOLD_UNSUPPORTED: on.invalid.event=hold needs connector.class=io.outboxcdc.router.OutboxConnector."
+                        + " Change the class, or use dead-letter or fail.");
+    }
+
+    /** Connect applies the router again after a failed send. A record that already holds its aggregate must stay a letter. */
+    public Optional<Verdict.DeadLetter> earlierVerdict(ConnectRecord<?> record) {
+        return Optional.empty();
+    }
+
+    /**
+     * Records a letter, and returns whether it may be sent now.
+     *
+     * @param complete whether the letter has every column
+     */
+    public boolean recordLetter(ConnectRecord<?> record, Verdict.DeadLetter letter, boolean complete) {
+        return true;
+    }
+}

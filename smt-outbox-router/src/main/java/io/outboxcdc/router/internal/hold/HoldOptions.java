@@ -1,0 +1,91 @@
+package io.outboxcdc.router.internal.hold;
+
+import io.debezium.config.Configuration;
+import io.outboxcdc.router.internal.config.Choice;
+import io.outboxcdc.router.internal.config.RouterOption;
+import io.outboxcdc.router.internal.config.Settings;
+import io.outboxcdc.router.internal.validate.SettingsReader;
+import org.apache.kafka.connect.errors.ConnectException;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Finds {@code on.invalid.event=hold} in a connector's configuration, and the settings under which it would be unsafe. */
+public record HoldOptions(Map<String, String> config) {
+
+    /** The option that asks for holding, with its transform's prefix. */
+    public Optional<String> option() {
+        return holding().map(prefix -> prefix + RouterOption.ON_INVALID.key);
+    }
+
+    public List<String> problems() {
+        String prefix = holding().orElse(null);
+        if (prefix == null) {
+            return List.of();
+        }
+        List<String> needs = new ArrayList<>();
+        // The task reads keys as the router does, and relies on it to drop any record of a batch.
+        if (!transforms().get(0).equals(prefix) || routers().size() > 1) {
+            needs.add("one router, as the first of transforms");
+        }
+        if (!value(prefix + "predicate").isEmpty()) {
+            needs.add("a router without a predicate; select tables with " + prefix + RouterOption.TABLES.key);
+        }
+        if (!value(prefix + RouterOption.MESSAGE_PREFIX.key).isEmpty()) {
+            needs.add("events in a table, which can be redriven and recovered; remove " + prefix
+                    + RouterOption.MESSAGE_PREFIX.key);
+        }
+        if (value("heartbeat.interval.ms").matches("0*")) {
+            needs.add("heartbeat.interval.ms above 0, so that the slot advances past held events");
+        }
+        if (value("errors.tolerance").equals("all")) {
+            needs.add("errors.tolerance=none, so that Connect skips no record");
+        }
+        if (value("transaction.boundary").matches("interval|connector")) {
+            needs.add("transaction.boundary=poll");
+        }
+        if (value("snapshot.mode").equals("initial_only")) {
+            needs.add("a snapshot.mode that streams");
+        }
+        return needs.stream()
+                .map(need -> "HOLD_UNSUPPORTED: on.invalid.event=hold needs " + need + ".")
+                .toList();
+    }
+
+    /** The settings of the router that holds. Fails if there are {@link #problems}. */
+    Optional<Settings> router() {
+        if (!problems().isEmpty()) {
+            throw new ConnectException(String.join(" ", problems()));
+        }
+        return holding()
+                .map(prefix -> SettingsReader.read(
+                        Configuration.from(config).subset(prefix, true).asMap()));
+    }
+
+    private Optional<String> holding() {
+        return routers().stream()
+                .filter(prefix -> value(prefix + RouterOption.ON_INVALID.key).equals(Choice.OnInvalidEvent.HOLD.text()))
+                .findFirst();
+    }
+
+    private List<String> routers() {
+        return transforms().stream()
+                .filter(prefix -> value(prefix + "type").endsWith("outboxrouter"))
+                .toList();
+    }
+
+    private List<String> transforms() {
+        return Arrays.stream(Objects.toString(config.get("transforms"), "").split(",", -1))
+                .map(alias -> "transforms." + alias.strip() + ".")
+                .toList();
+    }
+
+    private String value(String key) {
+        return Objects.toString(config.get(key), "").strip().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,146 @@
+package io.outboxcdc.router.internal.hold;
+
+import io.outboxcdc.router.internal.continuity.Session;
+import io.outboxcdc.router.internal.continuity.StreamSettings;
+import io.outboxcdc.router.internal.delivery.StreamErrors;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
+import org.jspecify.annotations.Nullable;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Transactions on the hold tables of one slot. In statements, {@code {held}} names the table {@code <outbox>_held}, and
+ * {@code {slot}} is the slot's name. Connects on demand.
+ */
+final class HoldSession implements AutoCloseable {
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
+
+    /** The tables grow from nothing faster than their statistics follow. Writes must be as durable as the server can make them. */
+    private static final String CONFIGURE = """
+            SELECT set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false), set_config('jit', 'off', false),
+                set_config('plan_cache_mode', 'force_custom_plan', false), set_config('search_path', 'pg_catalog, pg_temp', false),
+                set_config('default_transaction_isolation', 'read committed', false), set_config('synchronous_commit', 'on', false),
+                set_config('idle_in_transaction_session_timeout', '30s', false)""";
+
+    @FunctionalInterface
+    interface Work<T> {
+        T run() throws SQLException;
+    }
+
+    private final StreamSettings settings;
+    private final OutboxObjects tables;
+    private @Nullable Session session;
+    private long firstStep;
+    private volatile long version;
+
+    HoldSession(StreamSettings settings, OutboxObjects tables) {
+        this.settings = settings;
+        this.tables = tables;
+    }
+
+    /** An outage restarts the stream. Any other error would recur at the same event. */
+    static ConnectException failure(SQLException cause) {
+        return cause.getSQLState() == null || StreamErrors.isOutage(cause)
+                ? new RetriableException("Cannot update the held events.", cause)
+                : new ConnectException("HOLD_TABLES_UNUSABLE: "
+                        + String.valueOf(cause.getMessage()).lines().findFirst().orElse("") + " (SQLSTATE "
+                        + cause.getSQLState() + "). Apply sql/55_holds.sql again, and restart the task.");
+    }
+
+    void claimed(long firstStep, long version) {
+        this.firstStep = firstStep;
+        this.version = version;
+    }
+
+    /** Until the connection is closed. */
+    void allowTableScans() throws SQLException {
+        exists("SELECT set_config('enable_seqscan', 'on', false), set_config('statement_timeout', '0', false)");
+        connected().jdbc().setNetworkTimeout(Runnable::run, (int)
+                Duration.ofMinutes(5).toMillis());
+    }
+
+    long version() {
+        return version;
+    }
+
+    /** For changes that an offset depends on. */
+    <T> T write(Work<T> work) throws SQLException {
+        long next = version + 1;
+        T result = fenced(() -> {
+            execute("UPDATE {hold_reader} SET version = ? WHERE slot_name = {slot}", next);
+            return work.run();
+        });
+        version = next;
+        return result;
+    }
+
+    /** Fails if another task has taken over, or if a failover has lost a write. */
+    <T> T fenced(Work<T> work) throws SQLException {
+        return transaction(() -> {
+            if (!exists(
+                    "SELECT FROM {hold_reader} WHERE (slot_name, first_step, version) = ({slot}, ?, ?) FOR UPDATE",
+                    firstStep,
+                    version)) {
+                throw new SQLException(
+                        "The holds of slot " + settings.slot() + " were changed by another task or a failover.",
+                        "40001");
+            }
+            return work.run();
+        });
+    }
+
+    <T> T transaction(Work<T> work) throws SQLException {
+        try {
+            T result = work.run();
+            connected().jdbc().commit();
+            return result;
+        } catch (SQLException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    <T> List<T> list(String sql, Session.RowReader<T> reader, Object... parameters) throws SQLException {
+        // Debezium accepts only letters, digits and underscores in a slot's name.
+        String named = PLACEHOLDER
+                .matcher(sql)
+                .replaceAll(name -> Matcher.quoteReplacement(
+                        name.group(1).equals("slot") ? "'" + settings.slot() + "'" : tables.related(name.group(1))));
+        return connected().list(named, reader, parameters);
+    }
+
+    boolean exists(String query, Object... parameters) throws SQLException {
+        return !list(query + " LIMIT 1", row -> true, parameters).isEmpty();
+    }
+
+    /** Returns the number of changed rows. */
+    long execute(String statement, Object... parameters) throws SQLException {
+        return list(
+                        "WITH changed AS (" + statement + " RETURNING 1) SELECT count(*) FROM changed",
+                        row -> row.getLong(1),
+                        parameters)
+                .get(0);
+    }
+
+    @Override
+    public void close() {
+        Utils.closeQuietly(session, "connection for held events");
+        session = null;
+    }
+
+    private Session connected() throws SQLException {
+        if (session == null) {
+            session = Session.plain(settings);
+            session.one(CONFIGURE, row -> true);
+            session.jdbc().setAutoCommit(false);
+        }
+        return session;
+    }
+}

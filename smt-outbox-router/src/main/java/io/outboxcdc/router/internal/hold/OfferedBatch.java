@@ -1,0 +1,95 @@
+package io.outboxcdc.router.internal.hold;
+
+import io.outboxcdc.router.internal.decode.ChangeReader;
+import io.outboxcdc.router.internal.route.Verdict;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * The records that Connect is transforming. A letter among them withholds its followers, and can postpone all later records.
+ * Connect stores no offset for a record that a transform drops.
+ */
+final class OfferedBatch {
+
+    private final List<SourceRecord> records;
+    private final boolean released;
+    private final long offeredNanos = System.nanoTime();
+    private final Set<Long> withheld = new HashSet<>();
+    private final Map<Long, Verdict.DeadLetter> verdicts = new HashMap<>();
+    private @Nullable Map<UUID, List<Arrival>> byKey;
+    private long lastAdmitted = Long.MAX_VALUE;
+
+    OfferedBatch(List<SourceRecord> records, boolean released) {
+        this.records = records;
+        this.released = released;
+    }
+
+    List<SourceRecord> records() {
+        return records;
+    }
+
+    /** Whether the records are released followers, and not from the stream. */
+    boolean released() {
+        return released;
+    }
+
+    Duration age() {
+        return Duration.ofNanos(System.nanoTime() - offeredNanos);
+    }
+
+    boolean admits(ConnectRecord<?> record) {
+        long step = SteppedOffset.stepOf(record);
+        return step <= lastAdmitted && (withheld.isEmpty() || !withheld.contains(step));
+    }
+
+    Optional<Verdict.DeadLetter> verdict(ConnectRecord<?> record) {
+        return verdicts.isEmpty() ? Optional.empty() : Optional.ofNullable(verdicts.get(SteppedOffset.stepOf(record)));
+    }
+
+    List<Arrival> followersOf(Arrival letter, ChangeReader reader) {
+        if (byKey == null) {
+            byKey = records.stream()
+                    .flatMap(record -> Arrival.of(record, reader).stream())
+                    .collect(
+                            Collectors.groupingBy(arrival -> arrival.aggregate().key()));
+        }
+        return byKey.getOrDefault(letter.aggregate().key(), List.of()).stream()
+                .filter(other -> other.step() > letter.step() && !withheld.contains(other.step()))
+                .filter(other -> letter.aggregate().covers(other.aggregate()))
+                .toList();
+    }
+
+    void held(Arrival letter, Verdict.DeadLetter verdict, List<Arrival> followers) {
+        verdicts.put(letter.step(), verdict);
+        followers.forEach(follower -> withheld.add(follower.step()));
+    }
+
+    void postponeAfter(long step) {
+        lastAdmitted = step;
+    }
+
+    long lastAdmitted() {
+        return lastAdmitted;
+    }
+
+    OfferedBatch postponed() {
+        List<SourceRecord> rest = lastAdmitted == Long.MAX_VALUE
+                ? List.of()
+                : records.stream()
+                        .filter(record -> SteppedOffset.stepOf(record) > lastAdmitted
+                                && !withheld.contains(SteppedOffset.stepOf(record)))
+                        .toList();
+        return new OfferedBatch(rest, released);
+    }
+}

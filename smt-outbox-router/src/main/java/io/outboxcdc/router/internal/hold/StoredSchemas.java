@@ -1,0 +1,54 @@
+package io.outboxcdc.router.internal.hold;
+
+import org.apache.kafka.connect.data.Schema;
+
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.UUID;
+
+/** The schemas of held change records. Each is stored once, because it is larger than most rows. Unusable after a failed transaction. */
+final class StoredSchemas {
+
+    private static final int MAX_CACHED = 256;
+
+    private final HoldSession session;
+    private final IdentityHashMap<Schema, String> ids = new IdentityHashMap<>();
+    private final Map<String, Schema> schemas = new HashMap<>();
+
+    StoredSchemas(HoldSession session) {
+        this.session = session;
+    }
+
+    String store(Schema schema) throws SQLException {
+        String id = ids.get(schema);
+        if (id == null) {
+            byte[] definition = StoredChange.writeSchema(schema);
+            id = UUID.nameUUIDFromBytes(definition).toString();
+            session.execute("INSERT INTO {hold_schema} VALUES (?::uuid, ?) ON CONFLICT DO NOTHING", id, definition);
+            remember(ids, schema, id);
+        }
+        return id;
+    }
+
+    Schema read(String id) throws SQLException {
+        Schema schema = schemas.get(id);
+        if (schema == null) {
+            schema = session.list(
+                            "SELECT definition FROM {hold_schema} WHERE schema_id = ?::uuid",
+                            row -> StoredChange.readSchema(row.getBytes(1)),
+                            id)
+                    .get(0);
+            remember(schemas, id, schema);
+        }
+        return schema;
+    }
+
+    private static <K, V> void remember(Map<K, V> cache, K key, V value) {
+        if (cache.size() == MAX_CACHED) {
+            cache.clear();
+        }
+        cache.put(key, value);
+    }
+}
