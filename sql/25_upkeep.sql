@@ -46,6 +46,11 @@ CREATE TABLE IF NOT EXISTS public.outbox_retention_mark (
     pending_lsn      pg_lsn
 );
 
+CREATE TABLE IF NOT EXISTS public.outbox_kept_row (
+    event_id text        PRIMARY KEY,
+    kept_at  timestamptz NOT NULL DEFAULT clock_timestamp()
+);
+
 INSERT INTO public.outbox_upkeep (partition_by)
 SELECT lower(nullif(nullif(current_setting('outbox.partition_by', true), ''), 'none'))
 WHERE NOT EXISTS (SELECT FROM public.outbox_upkeep);
@@ -66,6 +71,7 @@ COMMENT ON COLUMN public.outbox_upkeep.lock_timeout_ms IS
 COMMENT ON COLUMN public.outbox_upkeep.batch_rows IS 'How many rows of a plain outbox one transaction deletes.';
 COMMENT ON COLUMN public.outbox_upkeep.audit_rows IS
     'How many records of dropped partitions, and of slot operations, are kept once they are older than the retention.';
+COMMENT ON TABLE public.outbox_kept_row IS 'Events with an unresolved dead letter. Retention keeps their rows.';
 COMMENT ON TABLE public.outbox_retention_mark IS
     'All slots have confirmed every transaction with an id below confirmed_before; once they have confirmed '
     'pending_lsn, also those below pending_before.';
@@ -167,6 +173,14 @@ BEGIN
 END
 $keep$;
 
+-- A publisher calls this before its position passes a dead letter. An id that is too long for the index is no row's key either.
+CREATE OR REPLACE FUNCTION public.outbox_keep_rows(event_ids text[]) RETURNS void
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $rows$
+    INSERT INTO public.outbox_kept_row (event_id)
+    SELECT DISTINCT id FROM unnest(event_ids) AS id WHERE octet_length(id) BETWEEN 1 AND 2000 ORDER BY id
+    ON CONFLICT (event_id) DO UPDATE SET kept_at = excluded.kept_at
+$rows$;
+
 CREATE OR REPLACE FUNCTION public.outbox_slots_behind(wanted pg_lsn) RETURNS text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
     SELECT coalesce(
@@ -252,13 +266,16 @@ BEGIN
 END
 $delete$;
 
-CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark'], ARRAY[
+CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark', 'public.outbox_kept_row'], ARRAY[
+    'public.outbox_keep_rows(text[])',
     'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
     'public.outbox_slots_behind(pg_lsn)', 'public.outbox_delete_old()', 'public.outbox_keep_events(name, pg_lsn, pg_lsn)']);
 
 REVOKE ALL ON FUNCTION public.outbox_upkeep_begins(), public.outbox_look_at_slots(), public.outbox_slots_behind(pg_lsn),
     public.outbox_try_read(text), public.outbox_delete_old(), public.outbox_keep_events(name, pg_lsn, pg_lsn) FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO outbox_cdc, outbox_monitor;
-GRANT SELECT ON public.outbox_upkeep TO outbox_monitor;
+REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]) FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;
+GRANT SELECT ON public.outbox_upkeep, public.outbox_kept_row TO outbox_monitor;
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;
