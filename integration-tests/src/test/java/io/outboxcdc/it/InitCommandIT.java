@@ -5,6 +5,7 @@ import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Files;
@@ -72,6 +73,18 @@ class InitCommandIT {
     }
 
     @ParameterizedTest
+    @CsvSource({"--format=json,lz4", "--compression=GZIP,gzip", "--compression=none,none", "--compression=zstd,zstd"})
+    void everyShardGetsTheCodec(String option, String codec, @TempDir Path folder) throws Exception {
+        assertThat(init(folder, "--name=billing", "--shards=2", option)).isZero();
+
+        for (String file : List.of("connector-1-of-2.json", "connector-2-of-2.json")) {
+            assertThat(ConnectorFile.parse(Files.readString(folder.resolve(file)))
+                            .settings())
+                    .containsEntry("producer.override.compression.type", codec);
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "--name=a;b",
@@ -80,6 +93,7 @@ class InitCommandIT {
                 "--name=a --shards=0",
                 "--name=a --shards=65",
                 "--name=a --format=xml",
+                "--name=a --compression=zip",
                 "--name=a --table=o'x",
                 "--name=a --schema=s --table=t.o",
                 "--name=a --table=inbox"

@@ -68,6 +68,12 @@ public final class InitCommand implements Callable<Integer> {
                     + " CloudEvents headers; every row needs an event_type).")
     private EventFormat format = EventFormat.JSON;
 
+    @Option(
+            names = "--compression",
+            paramLabel = "CODEC",
+            description = "lz4 (default), gzip, snappy, zstd or none. KafkaJS needs gzip or none.")
+    private Compression compression = Compression.LZ4;
+
     @Option(names = "--at-least-once", description = "For a Connect cluster without exactly-once support.")
     private boolean atLeastOnce;
 
@@ -91,7 +97,8 @@ public final class InitCommand implements Callable<Integer> {
         if (shards != null && (shards < 1 || shards > Shard.MAX_COUNT)) {
             throw UsageError.of(command, "--shards is " + shards + "; it must be from 1 to " + Shard.MAX_COUNT + ".");
         }
-        PipelineFiles pipeline = new PipelineFiles(names(), format, atLeastOnce, Optional.ofNullable(shards));
+        PipelineFiles pipeline =
+                new PipelineFiles(names(), format, compression, atLeastOnce, Optional.ofNullable(shards));
         try {
             Map<String, String> files = pipeline.render(Invocation.home());
             if (!force) {

@@ -16,7 +16,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The files of one pipeline, derived from the shipped scripts and connector configurations. They contain no secrets. */
-record PipelineFiles(PipelineNames names, EventFormat format, boolean atLeastOnce, Optional<Integer> shardCount) {
+record PipelineFiles(
+        PipelineNames names,
+        EventFormat format,
+        Compression compression,
+        boolean atLeastOnce,
+        Optional<Integer> shardCount) {
 
     static final String MONITOR = "slot-monitor.properties";
 
@@ -71,6 +76,7 @@ record PipelineFiles(PipelineNames names, EventFormat format, boolean atLeastOnc
                 .put("topic.prefix", shard.connector(names.name()))
                 .put("slot.name", shard.slot())
                 .put("publication.name", shard.slot())
+                .put("producer.override.compression.type", compression.toString())
                 .put("table.include.list", table)
                 .put(ROUTER + "table.include.list", table)
                 .put(ROUTER + "route.topic.replacement", names.eventTopicPrefix() + "${routedByValue}");
