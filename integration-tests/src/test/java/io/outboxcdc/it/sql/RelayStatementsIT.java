@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.relay.core.BatchNote;
+import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.relay.database.CleanUp;
 import io.outboxcdc.relay.database.Database;
 import io.outboxcdc.relay.database.Lease;
@@ -11,6 +12,8 @@ import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,6 +54,31 @@ class RelayStatementsIT extends EachPostgresVersion {
             assertThat(rows.mark(note)).isOne();
             assertThat(rows.oldest()).isEmpty();
             assertThat(new CleanUp(source, Duration.ZERO, 10).run()).isOne();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            25 | to_jsonb(repeat(md5(n::text), 125))
+            2  | to_jsonb(repeat('x', 90000))
+            1  | to_jsonb(repeat('x', 200000))
+            2  | '1e60000'
+            40 | '{}'
+            """)
+    void aBatchEndsAtItsUncompressedSizeOrItsRowLimit(int expected, String payload) throws SQLException {
+        Database source = install();
+        database.run(
+                "INSERT INTO %s (aggregate_type, aggregate_id, payload) SELECT 'order', '7', %s FROM generate_series(1, 50) AS n"
+                        .formatted(TABLE.sql(), payload));
+        String shard = database.one("SELECT " + TABLE.related("shard_of").sql() + "('7', 4)");
+        try (Connection connection = source.connect()) {
+            OutboxLayout layout = OutboxLayout.read(connection, TABLE, List.of("payload", "headers"), new ArrayList<>())
+                    .orElseThrow();
+
+            assertThat(new ShardRows(connection, Integer.parseInt(shard), layout)
+                            .read(Set.of(), 40, 100_000, 1_000_000))
+                    .extracting(EventRow::seq)
+                    .isEqualTo(LongStream.rangeClosed(1, expected).boxed().toList());
         }
     }
 

@@ -78,7 +78,7 @@ public enum RelayOption {
             ConfigDef.Type.LONG,
             8_388_608L,
             Range.atLeast(1),
-            "Maximum in-memory size of a batch. Compressed values count at their largest possible size."),
+            "A batch ends with the row that reaches this uncompressed size."),
     POLL_MIN(
             "poll.interval.min.ms",
             ConfigDef.Type.LONG,

@@ -8,58 +8,63 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * The query for a shard's next events. After the relay's own columns it returns two results for each routed column: the value,
- * and the size in bytes if the value is too large to fetch. One of the two is always NULL.
+ * The query for a batch. After the relay's own columns it returns three results for each routed column: the value unless it is too
+ * large to fetch, its size in bytes if it is, and a NULL of the column's current type.
+ *
+ * <p>The stored size of a compressed value says little, and measuring JSON means converting it to text. So the query converts one row
+ * at a time, returns that text, and stops at the byte limit. A window function would convert the rows after the limit too.
  */
 final class BatchQuery {
 
     /** The index of the first routed column's value. */
     static final int FIRST_COLUMN = 7;
 
-    /** An upper bound of a value's size in memory. The exact size of a compressed value costs as much as reading it. */
-    private static final String ESTIMATE = """
-            coalesce(pg_column_size(%1$s)::bigint
-                * CASE pg_column_compression(%1$s) WHEN 'pglz' THEN 90 WHEN 'lz4' THEN 255 ELSE 1 END, 0)""";
-
-    /** Smaller rows are not measured, which saves converting their JSON to text twice. */
-    private static final int MEASURE_FROM_BYTES = 2_000;
+    static final int RESULTS_PER_COLUMN = 3;
 
     /** Truncated to bound memory. Aggregates that share this much of their key wait for each other after a failure. */
     private static final String TYPE = "left(aggregate_type::text, 2000)";
 
     private static final String ID = "left(aggregate_id::text, 2000)";
 
+    /** Parameters: the blocked types and ids. */
+    static final String NOT_BLOCKED =
+            "(coalesce(%s, ''), coalesce(%s, '')) NOT IN (SELECT * FROM unnest(?::text[], ?::text[]))"
+                    .formatted(TYPE, ID);
+
+    /** OFFSET 0 keeps the planner from converting a value once for each use. */
+    private static final String ROW = """
+            SELECT seq, event, of_type, of_id, attempts, created_at, %s, %s AS bytes FROM (
+                SELECT seq, id::text AS event, %s AS of_type, %s AS of_id, attempts, created_at, %s
+                FROM %s WHERE ctid = wanted.place OFFSET 0) AS converted""";
+
+    private static final String BATCH = """
+            WITH RECURSIVE candidates AS MATERIALIZED (SELECT ARRAY(%1$s) AS places), batch AS (
+                SELECT next.*, 1 AS nth, next.bytes AS total
+                FROM (SELECT (SELECT places FROM candidates)[1] AS place) AS wanted, LATERAL (%2$s) AS next
+                UNION ALL
+                SELECT next.*, wanted.nth + 1, wanted.total + next.bytes
+                FROM (SELECT (SELECT places FROM candidates)[nth + 1] AS place, nth, total FROM batch WHERE total < ?) AS wanted,
+                    LATERAL (%2$s) AS next)
+            SELECT * FROM batch ORDER BY nth""";
+
     private BatchQuery() {}
 
-    /** Parameters: those of {@code ofShard}, blocked types and ids if {@code withBlocked}, the row limit, the byte limit. */
-    static String sql(
-            TableName table, List<OutboxColumn> columns, String ofShard, boolean withBlocked, long fetchLimit) {
+    /** Parameters: those of {@code candidates}, which selects each row's ctid in publishing order, then the byte limit. */
+    static String sql(TableName table, List<OutboxColumn> columns, String candidates, long fetchLimit) {
         StringJoiner values = new StringJoiner(", ");
-        StringJoiner sizes = new StringJoiner(", ");
         StringJoiner results = new StringJoiner(", ");
-        StringJoiner estimate = new StringJoiner(" + ");
+        StringJoiner bytes = new StringJoiner(" + ");
         for (int i = 0; i < columns.size(); i++) {
             String name = TableName.quote(columns.get(i).name());
-            String cast = columns.get(i).type() == ColumnType.BYTES ? "" : "::text";
-            values.add(name + " AS c" + i);
-            estimate.add(ESTIMATE.formatted(name));
-            sizes.add("CASE WHEN bytes < %s THEN 0 ELSE octet_length(c%s%s) END AS size%2$s"
-                    .formatted(MEASURE_FROM_BYTES, i, cast));
-            results.add("CASE WHEN size%1$s <= %2$s THEN c%1$s END, CASE WHEN size%1$s > %2$s THEN size%1$s END"
-                    .formatted(i, fetchLimit));
+            ColumnType type = columns.get(i).type();
+            String size = "octet_length(c" + i + (type == ColumnType.BYTES ? ")" : "::text)");
+            values.add("%1$s%2$s AS c%3$s, CASE WHEN false THEN %1$s END AS type%3$s"
+                    .formatted(name, type == ColumnType.JSON ? "::text" : "", i));
+            results.add(
+                    "CASE WHEN %1$s <= %2$s THEN c%3$s END AS c%3$s, CASE WHEN %1$s > %2$s THEN %1$s END AS size%3$s, type%3$s"
+                            .formatted(size, fetchLimit, i));
+            bytes.add("coalesce(" + size + ", 0)::bigint");
         }
-        String notBlocked = withBlocked
-                ? " AND (coalesce(%s, ''), coalesce(%s, '')) NOT IN (SELECT * FROM unnest(?::text[], ?::text[]))"
-                        .formatted(TYPE, ID)
-                : "";
-        // OFFSET 0 keeps the planner from measuring a value once for each use of its size.
-        return """
-                SELECT seq, event, of_type, of_id, attempts, created_at, %s FROM (
-                    SELECT *, %s FROM (
-                        SELECT *, sum(bytes) OVER (ORDER BY seq) - bytes AS bytes_before FROM (
-                            SELECT seq, id::text AS event, %s AS of_type, %s AS of_id, attempts, created_at, %s AS bytes, %s
-                            FROM %s WHERE %s%s ORDER BY seq LIMIT ?) AS next) AS counted
-                    WHERE bytes_before < ? OFFSET 0) AS measured
-                ORDER BY seq""".formatted(results, sizes, TYPE, ID, estimate, values, table.sql(), ofShard, notBlocked);
+        return BATCH.formatted(candidates, ROW.formatted(results, bytes, TYPE, ID, values, table.sql()));
     }
 }

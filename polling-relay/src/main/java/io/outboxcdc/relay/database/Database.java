@@ -35,6 +35,8 @@ public record Database(String url, String user, String password, TableName table
         try (Statement statement = connection.createStatement()) {
             // The table is empty of unpublished rows at one moment and full of them at the next, so statistics mislead.
             statement.execute("SET enable_seqscan = off; SET plan_cache_mode = force_custom_plan");
+            // The same estimates can make PostgreSQL compile a query, which takes longer than running it.
+            statement.execute("SET jit = off");
             // Leases are prolonged while batches are marked, in the same rows: serializable, one of the two would fail.
             statement.execute("SET default_transaction_isolation = 'read committed'");
             // A row that somebody else has locked must not cost the shard's lease, whose row is locked meanwhile.

@@ -56,8 +56,10 @@ public final class ShardRows {
      */
     public List<EventRow> read(Set<AggregateKey> blocked, int mostRows, long mostBytes, long fetchLimit)
             throws SQLException {
+        String candidates = "SELECT ctid FROM %s WHERE %s AND %s ORDER BY seq LIMIT ?"
+                .formatted(table.sql(), ofShard, blocked.isEmpty() ? "true" : BatchQuery.NOT_BLOCKED);
         try (PreparedStatement read =
-                connection.prepareStatement(BatchQuery.sql(table, columns, ofShard, !blocked.isEmpty(), fetchLimit))) {
+                connection.prepareStatement(BatchQuery.sql(table, columns, candidates, fetchLimit))) {
             int parameter = 0;
             read.setInt(++parameter, shard);
             if (!blocked.isEmpty()) {
@@ -142,7 +144,7 @@ public final class ShardRows {
     private void requireSameTypes(ResultSetMetaData found) throws SQLException {
         for (int i = 0; i < columns.size(); i++) {
             OutboxColumn column = columns.get(i);
-            String type = found.getColumnTypeName(BatchQuery.FIRST_COLUMN + 2 * i);
+            String type = found.getColumnTypeName(BatchQuery.FIRST_COLUMN + BatchQuery.RESULTS_PER_COLUMN * i + 2);
             if (!ColumnType.named(type).equals(Optional.of(column.type()))) {
                 throw new SQLException("Column " + column.name() + " of " + table + " changed its type to " + type);
             }
@@ -154,8 +156,9 @@ public final class ShardRows {
         Map<String, Long> unfetched = new HashMap<>();
         int column = BatchQuery.FIRST_COLUMN;
         for (OutboxColumn each : columns) {
-            values.add(each.type().read(row, column++));
-            long size = row.getLong(column++);
+            values.add(each.type().read(row, column));
+            long size = row.getLong(column + 1);
+            column += BatchQuery.RESULTS_PER_COLUMN;
             if (size > 0) {
                 unfetched.put(each.name(), size);
             }
