@@ -9,9 +9,7 @@ import io.debezium.connector.postgresql.PostgresOffsetContext;
 import io.debezium.connector.postgresql.PostgresPartition;
 import io.debezium.function.LogPositionValidator;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
-import io.debezium.pipeline.spi.OffsetContext;
 import io.debezium.pipeline.spi.Offsets;
-import io.debezium.pipeline.spi.Partition;
 import io.debezium.schema.DatabaseSchema;
 import io.debezium.spi.snapshot.Snapshotter;
 import io.outboxcdc.router.internal.continuity.ContinuityGuard;
@@ -19,14 +17,21 @@ import io.outboxcdc.router.internal.continuity.StartErrors;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
 import io.outboxcdc.router.internal.decode.Envelope;
 import io.outboxcdc.router.internal.delivery.DeliveryGuard;
+import io.outboxcdc.router.internal.delivery.DeliveryMode;
 import io.outboxcdc.router.internal.delivery.StreamErrors;
 import io.outboxcdc.router.internal.hold.TaskGate;
 import io.outboxcdc.router.internal.offset.CommitThrottle;
-import io.outboxcdc.router.internal.tuning.BacklogPacer;
+import io.outboxcdc.router.internal.offset.CommittedOffset;
+import io.outboxcdc.router.internal.offset.SlotConfirmer;
+import io.outboxcdc.router.internal.topic.TopicCatalog;
 import io.outboxcdc.router.internal.tuning.IdentityRecord;
 import io.outboxcdc.router.internal.tuning.StreamTuning;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Map;
@@ -39,12 +44,18 @@ import java.util.Optional;
  */
 public final class OutboxConnectorTask extends PostgresConnectorTask {
 
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxConnectorTask.class);
+
     private final ContinuityGuard continuity = new ContinuityGuard();
     private final TaskGate gate = new TaskGate();
     private final StreamErrors errors = new StreamErrors(System::nanoTime);
     private final CommitThrottle commits = new CommitThrottle(System::nanoTime);
+    private final CommittedOffset committed = new CommittedOffset();
     private volatile Optional<DeliveryGuard> guard = Optional.empty();
-    private volatile Optional<BacklogPacer> pacer = Optional.empty();
+    private volatile Optional<StreamTuning> tuning = Optional.empty();
+    private volatile Optional<SlotConfirmer> confirmer = Optional.empty();
+    private volatile Map<String, String> sourcePartition = Map.of();
+    private volatile boolean exactlyOnce;
     private volatile Map<String, Object> offsetLabels = Map.of();
     private volatile Configuration settings = Configuration.empty();
 
@@ -65,7 +76,10 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         settings = config;
         // The producer, and so the guard, outlives Debezium's own restarts.
         if (offsetLabels.isEmpty()) {
+            boolean transactional = DeliveryMode.isExactlyOnce(this, context);
             guard = DeliveryGuard.install(this, context, config.asMap());
+            // Without the guard, a commit can overtake its offset.
+            exactlyOnce = transactional && guard.isPresent();
             offsetLabels = DeliveryGuard.offsetLabel(guard.isPresent());
         }
         errors.connecting();
@@ -75,7 +89,11 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         } catch (RuntimeException e) {
             throw StartErrors.retriableIfDisconnected(e);
         }
-        pacer = StreamTuning.apply(started, config.getInteger(CommonConnectorConfig.MAX_BATCH_SIZE));
+        tuning = StreamTuning.apply(started, config);
+        confirmer = Optional.of(new SlotConfirmer(
+                config.getString(PostgresConnectorConfig.SLOT_NAME),
+                () -> continuity.confirmable(committedOffset()),
+                offset -> started.commitOffset(sourcePartition, offset)));
         return started;
     }
 
@@ -88,6 +106,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             Offsets<PostgresPartition, PostgresOffsetContext> offsets,
             DatabaseSchema schema,
             Snapshotter snapshotter) {
+        sourcePartition = offsets.getTheOnlyPartition().getSourcePartition();
         if (!snapshotter.shouldStream()) {
             super.validateSchemaHistory(config, validator, offsets, schema, snapshotter);
             return;
@@ -96,7 +115,8 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         PostgresPartition partition = offsets.getTheOnlyPartition();
         ContinuityGuard.Start start;
         try {
-            start = continuity.start(settings, postgres, snapshotter, () -> storedOffset(partition), offsetLabels);
+            start = continuity.start(
+                    settings, postgres, snapshotter, () -> committed.loaded(storedOffset()), offsetLabels);
             gate.start(
                     StreamSettings.of(settings, postgres),
                     settings.asMap(),
@@ -118,16 +138,8 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     }
 
     @Override
-    protected Offsets<PostgresPartition, PostgresOffsetContext> getPreviousOffsets(
-            Partition.Provider<PostgresPartition> provider, OffsetContext.Loader<PostgresOffsetContext> loader) {
-        return super.getPreviousOffsets(provider, stored -> {
-            gate.committed(stored);
-            return loader.load(continuity.confirmable(stored));
-        });
-    }
-
-    @Override
     protected void doStop() {
+        confirmer.ifPresent(SlotConfirmer::close);
         try {
             super.doStop();
         } finally {
@@ -139,6 +151,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     @Override
     public List<SourceRecord> doPoll() throws InterruptedException {
         guard.ifPresent(DeliveryGuard::beforePoll);
+        TopicCatalog.current().refreshAhead();
         return gate.poll(this::readBatch);
     }
 
@@ -154,26 +167,60 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         return IdentityRecord.copiesOf(undelivered, continuity::labelled);
     }
 
+    /** With exactly-once, Connect calls this after the commit. A dropped record has no metadata, and its offset was not stored. */
     @Override
-    public void commit() throws InterruptedException {
-        if (commits.shouldForward()) {
-            super.commit();
+    public void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
+        if (exactlyOnce
+                && metadata != null
+                && record instanceof IdentityRecord sent
+                && sent.sourceOffset() != null
+                && sourcePartition.equals(sent.sourcePartition())) {
+            committed.recordCommitted(sent.sequence(), sent.sourceOffset());
         }
     }
 
-    private Map<String, ?> storedOffset(PostgresPartition partition) {
-        return Objects.requireNonNullElse(
-                context.offsetStorageReader().offset(partition.getSourcePartition()), Map.of());
+    @Override
+    public void commit() {
+        if (exactlyOnce) {
+            committed.transactionCommitted().ifPresent(this::offsetCommitted);
+        }
+        if (commits.shouldForward()) {
+            confirmer.ifPresent(SlotConfirmer::request);
+        }
+    }
+
+    /** Debezium calls this only when the task stops, because {@link #commit} never asks for it. */
+    @Override
+    public void performCommit() {
+        confirmer.ifPresent(SlotConfirmer::finish);
+    }
+
+    /**
+     * Receives the offsets that Kafka has committed, and must not block. With exactly-once, that is each one, on the task's thread.
+     * Otherwise it is the latest, on another thread, possibly repeated or from an earlier stream.
+     */
+    private void offsetCommitted(Map<String, ?> offset) {
+        LOG.trace("Kafka has committed the offset at LSN {}", offset.get("lsn"));
+    }
+
+    private Map<String, ?> committedOffset() {
+        if (exactlyOnce) {
+            return committed.latest();
+        }
+        Map<String, ?> stored = storedOffset();
+        if (!stored.isEmpty()) {
+            offsetCommitted(stored);
+        }
+        return stored;
+    }
+
+    private Map<String, ?> storedOffset() {
+        return Objects.requireNonNullElse(context.offsetStorageReader().offset(sourcePartition), Map.of());
     }
 
     private List<SourceRecord> readStream() throws InterruptedException {
-        if (pacer.isPresent()) {
-            pacer.get().beforePoll();
-        }
         try {
-            List<SourceRecord> records = super.doPoll();
-            pacer.ifPresent(present -> present.polled(records));
-            return continuity.undelivered(records);
+            return continuity.undelivered(tuning.isPresent() ? tuning.get().poll() : super.doPoll());
         } catch (RuntimeException e) {
             throw errors.classify(e);
         }

@@ -85,7 +85,7 @@ final class CheckedStream {
     }
 
     /** What may be confirmed to the slot. Until this stream stores an offset, Kafka can hold one of an abandoned history. */
-    Map<String, ?> confirmable(Map<String, ?> stored) {
+    synchronized Map<String, ?> confirmable(Map<String, ?> stored) {
         if (!verified) {
             return Map.of();
         }

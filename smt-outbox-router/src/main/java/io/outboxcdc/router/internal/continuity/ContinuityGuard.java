@@ -147,10 +147,11 @@ public final class ContinuityGuard {
         return stream.isPresent() ? stream.get().labelled(offset) : offset;
     }
 
-    /** The offset that Debezium gets in place of the stored one. While it streams, it reads that only to confirm it. */
+    /** What may be confirmed to the slot, given the offset that Kafka has committed; empty for nothing. For any thread. */
     public Map<String, ?> confirmable(Map<String, ?> stored) {
-        return stream.<Map<String, ?>>map(checked -> checked.confirmable(stored))
-                .orElse(stored);
+        return stream.filter(checked -> !stored.isEmpty())
+                .<Map<String, ?>>map(checked -> checked.confirmable(stored))
+                .orElse(Map.of());
     }
 
     /** To be called once Debezium has stopped streaming. */

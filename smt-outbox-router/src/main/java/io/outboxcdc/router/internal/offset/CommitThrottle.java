@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Thins out a task's commits. With exactly-once, Connect reports a commit after every poll, even an empty one, and Debezium answers
- * each by reading its offset from Kafka. Skipping one can only delay the slot's confirmation. Thread-safe.
+ * Thins out a task's commits. With exactly-once, Connect reports a commit after every poll, even an empty one, and each
+ * would send a message to PostgreSQL. Skipping one can only delay the slot's confirmation. Thread-safe.
  */
 public final class CommitThrottle {
 

@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 
 /**
@@ -33,6 +33,9 @@ public final class KafkaTopicCatalog extends TopicCatalog {
 
     private static final Duration LIMITS_TTL = Duration.ofSeconds(10);
 
+    /** Leaves time for a request to end before the limits expire. */
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(6);
+
     /** For which topics exist: Connect creates one right after its first record is routed. */
     private static final Duration EXISTENCE_TTL = Duration.ofSeconds(1);
 
@@ -47,14 +50,38 @@ public final class KafkaTopicCatalog extends TopicCatalog {
         }
     }
 
+    private record Request(String topic, KafkaFuture<TopicDescription> description, KafkaFuture<Config> config) {
+
+        @SuppressWarnings("FutureReturnValueIgnored") // the action reads the outcome
+        void whenDone(Runnable action) {
+            description.whenComplete((value, error) -> config.whenComplete((other, otherError) -> action.run()));
+        }
+    }
+
     private final Admin admin;
-    private final Map<String, Cached<TopicLimits>> limits = new HashMap<>();
+    private final Map<String, Cached<TopicLimits>> limits = new ConcurrentHashMap<>();
     private Cached<Set<String>> names = new Cached<>(Set.of(), Duration.ZERO);
-    private boolean warned;
+    private long refreshedNanos = System.nanoTime();
+    private volatile boolean warned;
 
     /** The caller closes the client. */
     public KafkaTopicCatalog(Admin admin) {
         this.admin = admin;
+    }
+
+    @Override
+    public void refreshAhead() {
+        if (System.nanoTime() - refreshedNanos < REFRESH_INTERVAL.toNanos()) {
+            return;
+        }
+        refreshedNanos = System.nanoTime();
+        forgetMissingTopics();
+        Map<String, Cached<TopicLimits>> before = Map.copyOf(limits);
+        for (Request request : request(List.copyOf(before.keySet()))) {
+            Cached<TopicLimits> old = Objects.requireNonNull(before.get(request.topic));
+            // Runs on the client's thread, and must not replace a newer answer.
+            request.whenDone(() -> limits.replace(request.topic, old, updated(old.value, request)));
+        }
     }
 
     @Override
@@ -82,7 +109,7 @@ public final class KafkaTopicCatalog extends TopicCatalog {
             return cached.value;
         }
         // One round trip for all topics in use, instead of one each.
-        limits.values().removeIf(other -> other.expired() && other.value.equals(TopicLimits.UNKNOWN));
+        forgetMissingTopics();
         limits.put(topic, cached);
         read(List.copyOf(limits.keySet()));
         return lastKnown(topic);
@@ -94,29 +121,39 @@ public final class KafkaTopicCatalog extends TopicCatalog {
         return lastKnown(topic);
     }
 
+    private void forgetMissingTopics() {
+        limits.values().removeIf(cached -> cached.expired() && cached.value.equals(TopicLimits.UNKNOWN));
+    }
+
     private void read(List<String> topics) {
+        request(topics).forEach(request -> limits.put(request.topic, updated(lastKnown(request.topic), request)));
+    }
+
+    private List<Request> request(List<String> topics) {
         Map<String, KafkaFuture<TopicDescription>> descriptions = admin.describeTopics(
                         topics, new DescribeTopicsOptions().timeoutMs(TIMEOUT_MILLIS))
                 .topicNameValues();
         List<ConfigResource> resources = topics.stream()
                 .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
                 .toList();
-        admin.describeConfigs(resources, new DescribeConfigsOptions().timeoutMs(TIMEOUT_MILLIS))
+        return admin
+                .describeConfigs(resources, new DescribeConfigsOptions().timeoutMs(TIMEOUT_MILLIS))
                 .values()
-                .forEach((resource, config) -> {
-                    String topic = resource.name();
-                    limits.put(
-                            topic, updated(lastKnown(topic), Objects.requireNonNull(descriptions.get(topic)), config));
-                });
+                .entrySet()
+                .stream()
+                .map(config -> {
+                    String topic = config.getKey().name();
+                    return new Request(topic, Objects.requireNonNull(descriptions.get(topic)), config.getValue());
+                })
+                .toList();
     }
 
-    private Cached<TopicLimits> updated(
-            TopicLimits old, KafkaFuture<TopicDescription> topic, KafkaFuture<Config> config) {
+    private Cached<TopicLimits> updated(TopicLimits old, Request request) {
         TopicLimits known = old;
         try {
             // In two steps: a producer may always describe its topic, but needs another ACL for the configuration.
-            known = known.withPartitions(topic.get().partitions().size());
-            known = known.with(config.get());
+            known = known.withPartitions(request.description.get().partitions().size());
+            known = known.with(request.config.get());
         } catch (ExecutionException | InterruptedException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
                 return new Cached<>(TopicLimits.UNKNOWN, EXISTENCE_TTL);

@@ -28,6 +28,9 @@ public class TopicCatalog {
         return Objects.requireNonNullElse(BOUND.get(), UNKNOWN);
     }
 
+    /** Renews the limits in the background when that is due, so that {@link #limits} need not wait. Never blocks. */
+    public void refreshAhead() {}
+
     /** The topics known to exist. Returns the same object until the list is read again. */
     public Set<String> names() {
         return Set.of();

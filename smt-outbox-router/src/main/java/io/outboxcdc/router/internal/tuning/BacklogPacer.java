@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  * Lets the queue fill before a poll while the task drains a backlog. Polling at once would start a Kafka transaction for every few
  * events, which costs more than the events do. It holds no records, so the queue's limits still bound a batch. Not thread-safe.
  */
-public final class BacklogPacer {
+final class BacklogPacer {
 
     private static final long BACKLOG_AGE_MILLIS = 1000;
     private static final long MAX_INTERVAL_MILLIS = 200;
@@ -37,13 +37,13 @@ public final class BacklogPacer {
         this.epochMillis = epochMillis;
     }
 
-    public void beforePoll() throws InterruptedException {
+    void beforePoll() throws InterruptedException {
         while (shouldWait()) {
             Thread.sleep(STEP_MILLIS);
         }
     }
 
-    public void polled(List<SourceRecord> records) {
+    void polled(List<SourceRecord> records) {
         polledMillis = epochMillis.getAsLong();
         lastQueued = 0;
         Map<String, ?> offset =

@@ -5,10 +5,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /** A record that is equal only to itself. With exactly-once, Connect uses each record as a map key, which hashes the whole row. */
 public final class IdentityRecord extends SourceRecord {
+
+    private static final AtomicLong COPIES = new AtomicLong();
+
+    private final long sequence = COPIES.getAndIncrement();
 
     private IdentityRecord(SourceRecord record, UnaryOperator<Map<String, ?>> offsets) {
         super(
@@ -28,6 +33,11 @@ public final class IdentityRecord extends SourceRecord {
         return records.stream()
                 .<SourceRecord>map(record -> new IdentityRecord(record, offsets))
                 .toList();
+    }
+
+    /** Rises in the order in which the copies were made, which must be the order in which Connect gets them. */
+    public long sequence() {
+        return sequence;
     }
 
     @Override

@@ -1,41 +1,65 @@
 package io.outboxcdc.router.internal.tuning;
 
-import io.debezium.connector.base.ChangeEventQueueMetrics;
+import io.debezium.config.CommonConnectorConfig;
+import io.debezium.config.Configuration;
+import io.debezium.connector.base.ChangeEventQueue;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
+import io.debezium.pipeline.DataChangeEvent;
 import io.debezium.pipeline.source.spi.EventMetadataProvider;
 import io.debezium.pipeline.spi.ChangeEventCreator;
 import io.outboxcdc.router.internal.PrivateFields;
+import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Installs cheaper versions of two of Debezium's collaborators. The stream is correct with either, so it may already run. */
+/** Installs cheaper versions of Debezium's collaborators. The stream is correct with either, so it may already run. */
 public final class StreamTuning {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamTuning.class);
 
-    private StreamTuning() {}
+    private final BacklogPacer pacer;
+    private final QueuePoller poller;
 
-    /** Returns a pacer for the stream's queue; empty, with a warning, if this Debezium version has other internals. */
-    public static Optional<BacklogPacer> apply(ChangeEventSourceCoordinator<?, ?> coordinator, int maxBatchSize) {
+    private StreamTuning(ChangeEventSourceCoordinator<?, ?> coordinator, Configuration config)
+            throws ReflectiveOperationException {
+        Object dispatcher = PrivateFields.read(coordinator, "eventDispatcher");
+        PrivateFields.field(dispatcher, "changeEventCreator").set(dispatcher, (ChangeEventCreator) RowSizedEvent::new);
+        for (String name : List.of("commonEventMeter", "streamingMeter")) {
+            Object meter = PrivateFields.read(coordinator, "streamingMetrics", name);
+            EventMetadataProvider exact = (EventMetadataProvider) PrivateFields.read(meter, "metadataProvider");
+            PrivateFields.field(meter, "metadataProvider").set(meter, new SampledMetadata(exact, System::nanoTime));
+        }
+        @SuppressWarnings("unchecked") // as Debezium declares it
+        ChangeEventQueue<DataChangeEvent> queue =
+                (ChangeEventQueue<DataChangeEvent>) PrivateFields.read(dispatcher, "queue");
+        pacer = new BacklogPacer(
+                queue, config.getInteger(CommonConnectorConfig.MAX_BATCH_SIZE), System::currentTimeMillis);
+        poller = new QueuePoller(queue, Duration.ofMillis(config.getLong(CommonConnectorConfig.POLL_INTERVAL_MS)));
+    }
+
+    /** Empty, with a warning, if this Debezium version has other internals. */
+    public static Optional<StreamTuning> apply(ChangeEventSourceCoordinator<?, ?> coordinator, Configuration config) {
         try {
-            Object dispatcher = PrivateFields.read(coordinator, "eventDispatcher");
-            PrivateFields.field(dispatcher, "changeEventCreator")
-                    .set(dispatcher, (ChangeEventCreator) RowSizedEvent::new);
-            for (String name : List.of("commonEventMeter", "streamingMeter")) {
-                Object meter = PrivateFields.read(coordinator, "streamingMetrics", name);
-                EventMetadataProvider exact = (EventMetadataProvider) PrivateFields.read(meter, "metadataProvider");
-                PrivateFields.field(meter, "metadataProvider").set(meter, new SampledMetadata(exact, System::nanoTime));
-            }
-            ChangeEventQueueMetrics queue = (ChangeEventQueueMetrics) PrivateFields.read(dispatcher, "queue");
-            return Optional.of(new BacklogPacer(queue, maxBatchSize, System::currentTimeMillis));
+            return Optional.of(new StreamTuning(coordinator, config));
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-            LOG.warn(
-                    "Cannot tune this Debezium version ({}). Delivery is unaffected, but throughput is lower.",
-                    e.toString());
+            warn(e);
             return Optional.empty();
         }
+    }
+
+    /** Replaces Debezium's poll. Returns within half a second. */
+    public List<SourceRecord> poll() throws InterruptedException {
+        pacer.beforePoll();
+        List<SourceRecord> records = poller.poll();
+        pacer.polled(records);
+        return records;
+    }
+
+    static void warn(Throwable cause) {
+        LOG.warn("Cannot tune this Debezium version ({}). Delivery is unaffected, but slower.", cause.toString());
     }
 }

@@ -31,6 +31,9 @@ class IdentityRecordTest {
 
         assertThat(new HashSet<>(copies))
                 .hasSize(2)
-                .allSatisfy(copy -> assertThat(copy).usingRecursiveComparison().isEqualTo(record));
+                .allSatisfy(copy -> assertThat(copy)
+                        .usingRecursiveComparison()
+                        .ignoringFields("sequence")
+                        .isEqualTo(record));
     }
 }

@@ -1,0 +1,51 @@
+package io.outboxcdc.router.internal.offset;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The offset that Kafka holds for an exactly-once task, known without reading the offsets topic, where any open transaction blocks a
+ * read. A transaction stores the offset of the last record that it sent. Only {@link #latest} is thread-safe.
+ */
+public final class CommittedOffset {
+
+    private long sequence = -1;
+    private @Nullable Map<String, ?> reported;
+    private volatile Map<String, ?> latest = Map.of();
+
+    /** Takes and returns the offset that was read from Kafka at a start. */
+    public Map<String, ?> loaded(Map<String, ?> stored) {
+        latest = stored;
+        return stored;
+    }
+
+    /** Takes a sent record of a committed transaction. Connect reports them in the order of their acknowledgements. */
+    public void recordCommitted(long recordSequence, Map<String, ?> offset) {
+        if (recordSequence > sequence) {
+            sequence = recordSequence;
+            reported = offset;
+        }
+    }
+
+    /** Returns the offset that the transaction stored; empty if it sent nothing. */
+    public Optional<Map<String, ?>> transactionCommitted() {
+        if (reported == null) {
+            return Optional.empty();
+        }
+        // Through entrySet alone: the offset is a view that is rebuilt for every call.
+        Map<String, Object> copy = new HashMap<>();
+        reported.entrySet().forEach(entry -> copy.put(entry.getKey(), entry.getValue()));
+        reported = null;
+        latest = Collections.unmodifiableMap(copy);
+        return Optional.of(latest);
+    }
+
+    /** Empty if Kafka has none. */
+    public Map<String, ?> latest() {
+        return latest;
+    }
+}
