@@ -66,7 +66,25 @@
     </dependency>
 
     <dependency>
-      <!-- An Avro converter, without the registry that it asks: what it makes of a schema is looked at. -->
+      <!-- For Kafka's byte array and number converters. -->
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-runtime</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Apicurio's converters and their registry client. -->
+      <groupId>io.apicurio</groupId>
+      <artifactId>apicurio-registry-serde-common</artifactId>
+      <version>${apicurio.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.apicurio</groupId>
       <artifactId>apicurio-registry-utils-converter</artifactId>
       <scope>test</scope>

@@ -14,6 +14,8 @@ import io.outboxcdc.router.internal.hold.EventGate;
 import io.outboxcdc.router.internal.metrics.FallbackMetrics;
 import io.outboxcdc.router.internal.metrics.LocalCounts;
 import io.outboxcdc.router.internal.metrics.RouterMetric;
+import io.outboxcdc.router.internal.output.Output;
+import io.outboxcdc.router.internal.output.RejectedException;
 import io.outboxcdc.router.internal.route.DeadLetterRecord;
 import io.outboxcdc.router.internal.route.EventRules;
 import io.outboxcdc.router.internal.route.Verdict;
@@ -129,19 +131,30 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
     /** Even a bug in the router produces a dead letter, so that one row cannot block later ones. */
     private @Nullable R route(R record, OutboxEvent event, Plan current) {
         Verdict verdict;
+        R routed = record;
         try {
             verdict = current.rules.evaluate(event);
             if (verdict instanceof Verdict.Publish publish) {
-                return publish(record, publish);
+                routed = eventRecord(record, publish);
             }
         } catch (RuntimeException | StackOverflowError e) {
-            return deadLetter(record, new Verdict.DeadLetter(Change.Refused.unexpected(event, e)), current.settings);
+            verdict = new Verdict.DeadLetter(Change.Refused.unexpected(event, e));
+        }
+        if (verdict instanceof Verdict.Publish publish) {
+            try {
+                R published = Output.current()
+                        .event(routed, current.settings.expansion().isPresent());
+                count(publish);
+                return published;
+            } catch (RejectedException e) {
+                verdict = new Verdict.DeadLetter(new Change.Refused(event, e.reason, e.why));
+            }
         }
         return deadLetter(record, (Verdict.DeadLetter) verdict, current.settings);
     }
 
-    private R publish(R record, Verdict.Publish event) {
-        R published = record.newRecord(
+    private R eventRecord(R record, Verdict.Publish event) {
+        return record.newRecord(
                 event.topic(),
                 event.partition(),
                 event.keySchema(),
@@ -150,6 +163,9 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
                 event.value(),
                 event.timestamp(),
                 joined(record.headers(), event.headers()));
+    }
+
+    private void count(Verdict.Publish event) {
         counts.published();
         if (event.droppedHeaders() > 0) {
             counts.headerCollisions(event.droppedHeaders());
@@ -160,7 +176,6 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         if (event.replacedTime()) {
             counts.replacedTime();
         }
-        return published;
     }
 
     private @Nullable R deadLetter(R record, Verdict.DeadLetter letter, Settings settings) {
@@ -179,7 +194,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
             return null;
         }
         counts.deadLetter(letter.reason());
-        return record.newRecord(
+        R routed = record.newRecord(
                 settings.deadLetterTopic(),
                 null,
                 dead.keySchema(),
@@ -188,6 +203,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
                 dead.value(),
                 dead.timestamp(),
                 dead.headers());
+        return Output.current().letter(routed);
     }
 
     private void drop(Change.OfOutbox change, Settings settings) {

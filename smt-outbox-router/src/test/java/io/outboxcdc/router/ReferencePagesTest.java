@@ -135,6 +135,20 @@ class ReferencePagesTest {
                 | `outbox.source.lsn` | the WAL position, such as `0/16B3748` |
                 | `outbox.source.tx` | the transaction id |
 
+                ## Errors after the router
+
+                With `OutboxConnector`, later transforms can change a letter's topic and key, and add headers. They cannot drop it or
+                change its value, so masking does not apply. What a converter rejects of a letter or heartbeat is written as plain text.
+
+                | A later transform, converter or schema registry | Result |
+                | --- | --- |
+                | Rejects one event | A dead letter |
+                | Is unreachable, or answers 408, 429 or 5xx | The task waits and logs warnings. A request that outlasts the transaction timeout can fail it |
+                | Refuses the credentials or URL, takes another data type, or rejects a record that is not from the outbox | The task fails with `OUTPUT_MISCONFIGURED` |
+                | Rejects more events in a row than the connector's `max.consecutive.rejections` (100; 0 disables) | The task fails with `TOO_MANY_REJECTIONS`. Incompatible and oversized events count only until the task has published an event |
+
+                With Debezium's connector class, all of these fail the task, and `deploy` reports settings that would damage letters.
+
                 ## Reasons
 
                 | Code | Meaning | Remedy |

@@ -131,8 +131,8 @@ public enum RouterOption {
             OptionKind.text("none", Check.oneOf(Choice.NameAdjustment.class)),
             LOW,
             "How to adjust field names in expanded payloads: avro replaces characters that Avro forbids with"
-                    + " an underscore, avro_unicode with their code. With none, a name that the converter rejects fails"
-                    + " the task."),
+                    + " an underscore, avro_unicode with their code. With none, a name that the converter rejects causes"
+                    + " a dead letter."),
     ROUTE_BY(
             "route.by.field",
             Group.ROUTER,

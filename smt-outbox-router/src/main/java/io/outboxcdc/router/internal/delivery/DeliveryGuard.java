@@ -1,5 +1,7 @@
 package io.outboxcdc.router.internal.delivery;
 
+import io.outboxcdc.router.internal.output.GuardedChain;
+import io.outboxcdc.router.internal.output.OutputLimits;
 import io.outboxcdc.router.internal.topic.KafkaTopicCatalog;
 import io.outboxcdc.router.internal.topic.TopicCatalog;
 import org.apache.kafka.clients.admin.Admin;
@@ -33,6 +35,7 @@ public final class DeliveryGuard {
     private final TopicCatalog catalog;
     private final GuardedProducer producer;
     private final ScheduledExecutorService watchdog;
+    private Optional<GuardedChain> chain = Optional.empty();
 
     private DeliveryGuard(Producer<byte[], byte[]> original, AbstractConfig config, Optional<String> offsetsTopic) {
         String name = config.getString(ProducerConfig.CLIENT_ID_CONFIG) + "-guard";
@@ -63,7 +66,11 @@ public final class DeliveryGuard {
             Optional<String> offsetsTopic = worker.transactionalOffsetsTopic();
             guard = new DeliveryGuard(worker.producer(), worker.producerConfig(), offsetsTopic);
             guard.watch(offsetsTopic);
+            OutputLimits limits = new OutputLimits(
+                    worker.producerConfig().getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
+                    GuardOption.maxRejections(settings));
             worker.replaceProducer(guard.producer.proxy(guard::close));
+            guard.chain = ChainInstaller.install(worker, settings, limits);
             return Optional.of(guard);
         } catch (ReflectiveOperationException
                 | InaccessibleObjectException
@@ -98,9 +105,10 @@ public final class DeliveryGuard {
         return transactional;
     }
 
-    /** Throws if a write has stalled, and lets the router on this thread see the cluster's topics. */
+    /** Throws if a write has stalled or a conversion has failed, and lets the router on this thread see the cluster's topics. */
     public void beforePoll() {
         producer.throwIfStalled();
+        chain.ifPresent(GuardedChain::throwIfFailed);
         TopicCatalog.bind(catalog);
     }
 

@@ -7,8 +7,12 @@ import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 import static io.outboxcdc.router.internal.PrivateFields.field;
 import static io.outboxcdc.router.internal.PrivateFields.read;
@@ -45,6 +49,22 @@ record WorkerTaskAccess(Object workerTask) {
         } else {
             field(workerTask, "producer").set(workerTask, producer);
         }
+    }
+
+    /**
+     * Waits on the task's thread, and returns false if the task is stopping. It first commits the records that were sent, as Connect
+     * does for a paused task: their transaction would otherwise time out and fail the task.
+     */
+    boolean pause(Duration delay) throws ReflectiveOperationException, InterruptedException {
+        if (workerTask.getClass().getSimpleName().startsWith("ExactlyOnce")
+                && (Boolean) read(workerTask, "transactionOpen")) {
+            Object boundaries = read(workerTask, "transactionBoundaryManager");
+            Method commit = boundaries.getClass().getMethod("maybeCommitFinalTransaction");
+            commit.setAccessible(true);
+            commit.invoke(boundaries);
+        }
+        return !((CountDownLatch) read(workerTask, "stopRequestedLatch"))
+                .await(delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     AbstractConfig producerConfig() throws ReflectiveOperationException {

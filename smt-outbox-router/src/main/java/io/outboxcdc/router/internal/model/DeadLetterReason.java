@@ -59,6 +59,14 @@ public enum DeadLetterReason {
     MESSAGE_NOT_TRANSACTIONAL(
             "The logical message is not transactional, so it would survive a rollback.",
             "Use outbox_emit, or pass true to pg_logical_emit_message."),
+    TRANSFORM_FAILED(
+            "A transform after the router rejected the event.", "Fix the writer or the transform, then redrive."),
+    CONVERSION_FAILED(
+            "The key, value or header converter rejected the event.",
+            "Fix the writer or the converter's settings, then redrive."),
+    SCHEMA_REJECTED(
+            "The schema registry refused the event's schema or does not have it.",
+            "Fix the writer, register the schema or relax the compatibility rule, then redrive."),
     UNEXPECTED_ERROR(
             "The router failed on this row because of a bug.",
             "Report the outbox.error.message header, and redrive after upgrading.");

@@ -1,0 +1,180 @@
+package io.outboxcdc.router.internal.delivery;
+
+import io.outboxcdc.router.internal.PrivateFields;
+import io.outboxcdc.router.internal.output.Converters;
+import io.outboxcdc.router.internal.output.GuardedChain;
+import io.outboxcdc.router.internal.output.OutputLimits;
+import io.outboxcdc.router.internal.output.Stage;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.storage.Converter;
+import org.apache.kafka.connect.storage.HeaderConverter;
+import org.apache.kafka.connect.transforms.Transformation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import static io.outboxcdc.router.internal.PrivateFields.read;
+
+/** Puts a {@link GuardedChain} in the place of a task's transforms and converters. From 4.1, Connect wraps each in a {@code Plugin}. */
+final class ChainInstaller {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ChainInstaller.class);
+    private static final String ROUTER = "io.outboxcdc.router.OutboxRouter";
+    private static final Set<String> ACCEPT_EVERYTHING = Set.of(
+            "io.outboxcdc.router.OutboxConverter",
+            "org.apache.kafka.connect.storage.StringConverter",
+            "org.apache.kafka.connect.storage.SimpleHeaderConverter");
+
+    /** The field that holds a plugin, and the plugin that Connect put there. */
+    private record Slot(Object owner, Field field, Object plugin) {
+
+        static Slot of(Object owner, String name) throws ReflectiveOperationException {
+            try {
+                return new Slot(owner, PrivateFields.field(owner, name), read(owner, name));
+            } catch (NoSuchFieldException wrapped) {
+                return of(read(owner, name + "Plugin"), "instance");
+            }
+        }
+
+        void passBytes(Class<?> type) throws IllegalAccessException {
+            field.set(owner, delegate(type, plugin, "fromConnect", bytes -> bytes));
+        }
+    }
+
+    private interface Call {
+        @Nullable
+        Object with(Object lastArgument);
+    }
+
+    private ChainInstaller() {}
+
+    /** Empty if nothing after the router can reject a record, or if the runtime differs: a rejection then fails the task. */
+    static Optional<GuardedChain> install(WorkerTaskAccess worker, Map<String, String> settings, OutputLimits limits) {
+        try {
+            return replace(worker, settings.getOrDefault("transforms", ""), limits);
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            LOG.warn(
+                    "Cannot access the task's converters in this runtime ({}). A record that they or a transform reject fails the task.",
+                    e.toString());
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<GuardedChain> replace(WorkerTaskAccess worker, String transforms, OutputLimits limits)
+            throws ReflectiveOperationException {
+        Object connectChain = read(worker.workerTask(), "transformationChain");
+        List<?> all = (List<?>) read(connectChain, "transformationStages");
+        String[] aliases = transforms.split(",", -1);
+        List<Object> kept = new ArrayList<>();
+        List<Stage> stages = new ArrayList<>();
+        for (int i = 0; i < all.size(); i++) {
+            Stage stage = stage(
+                    all.get(i),
+                    aliases.length == all.size() ? "transforms." + aliases[i].strip() : "transform " + (i + 1));
+            if (stages.isEmpty() && !stage.router()) {
+                kept.add(all.get(i));
+            } else {
+                stages.add(stage);
+            }
+        }
+        Slot key = Slot.of(worker.workerTask(), "keyConverter");
+        Slot value = Slot.of(worker.workerTask(), "valueConverter");
+        Slot header = Slot.of(worker.workerTask(), "headerConverter");
+        boolean infallible = stages.stream().allMatch(Stage::router)
+                && Stream.of(key, value, header)
+                        .allMatch(slot -> ACCEPT_EVERYTHING.contains(
+                                slot.plugin.getClass().getName()));
+        if (stages.isEmpty() || infallible) {
+            return Optional.empty();
+        }
+        Converters converters =
+                new Converters((Converter) key.plugin, (Converter) value.plugin, (HeaderConverter) header.plugin);
+        GuardedChain chain = new GuardedChain(stages, converters, limits, worker::pause);
+        kept.add(stageLike(
+                all.get(0),
+                delegate(Transformation.class, chain, "apply", record -> chain.apply((SourceRecord) record))));
+        // Converters first: if only they were replaced, the task would fail rather than convert a record twice.
+        key.passBytes(Converter.class);
+        value.passBytes(Converter.class);
+        header.passBytes(HeaderConverter.class);
+        PrivateFields.field(connectChain, "transformationStages").set(connectChain, kept);
+        return Optional.of(chain);
+    }
+
+    private static Stage stage(Object stage, String name) throws ReflectiveOperationException {
+        Class<?> type = Slot.of(stage, "transformation").plugin.getClass();
+        Method apply = stage.getClass().getMethod("apply", ConnectRecord.class);
+        // A router from another copy of the plugin cannot see this chain.
+        boolean router =
+                type.getName().equals(ROUTER) && Objects.equals(type.getClassLoader(), Stage.class.getClassLoader());
+        return new Stage(name, router, record -> apply(apply, stage, record), (AutoCloseable) stage);
+    }
+
+    private static @Nullable SourceRecord apply(Method apply, Object stage, SourceRecord record) {
+        try {
+            return (SourceRecord) apply.invoke(stage, record);
+        } catch (ReflectiveOperationException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException thrown ? thrown : new ConnectException(e);
+        }
+    }
+
+    /** The constructor without a predicate has other parameters in each version of Connect. */
+    private static Object stageLike(Object model, Object transform) throws ReflectiveOperationException {
+        Constructor<?> constructor = Stream.of(model.getClass().getDeclaredConstructors())
+                .min(Comparator.comparingInt(Constructor::getParameterCount))
+                .orElseThrow();
+        List<Object> arguments = new ArrayList<>();
+        for (Class<?> type : constructor.getParameterTypes()) {
+            arguments.add(
+                    switch (type.getSimpleName()) {
+                        case "Transformation" -> transform;
+                        case "Plugin" ->
+                            type.getMethod("wrapInstance", Object.class, Metrics.class, String.class)
+                                    .invoke(null, transform, null, "transforms");
+                        case "Function" -> read(model, "pluginLoaderSwapper");
+                        case "String" -> "outbox";
+                        default -> throw new NoSuchMethodException(constructor.toString());
+                    });
+        }
+        constructor.setAccessible(true);
+        return constructor.newInstance(arguments.toArray());
+    }
+
+    /** A dynamic proxy, because a worker's plugin scan would take a class for a plugin. */
+    private static Object delegate(Class<?> type, Object target, String methodPrefix, Call call) {
+        return Proxy.newProxyInstance(
+                ChainInstaller.class.getClassLoader(),
+                new Class<?>[] {type, AutoCloseable.class},
+                (proxy, method, arguments) -> {
+                    if (method.getName().startsWith(methodPrefix)) {
+                        return call.with(arguments[arguments.length - 1]);
+                    }
+                    if (method.getName().equals("close")) {
+                        if (target instanceof AutoCloseable resource) {
+                            resource.close();
+                        }
+                        return null;
+                    }
+                    return method.invoke(target, arguments);
+                });
+    }
+}

@@ -1,0 +1,101 @@
+package io.outboxcdc.router.internal.output;
+
+import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.output.RejectedException.Scope;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Classifies an exception of a transform or converter by its types and frames. Messages are never read: they quote rows. */
+record Failure(List<Throwable> causes) {
+
+    private static final int MAX_CAUSES = 16;
+    private static final Pattern SETUP = Pattern.compile(
+            "\\.(ConfigException|MalformedURLException|SSLHandshakeException|ClassNotFoundException)$"
+                    + "|\\.\\w*(NotAuthorized|Unauthorized|Forbidden|AccessDenied|Auth(entication|orization|Error)?|Credentials?)Exception$");
+    private static final Pattern TRANSIENT = Pattern.compile(
+            "\\.(Retriable|RateLimitedClient|Socket|UnknownHost|UnresolvedAddress|ClosedChannel|HttpClosed|Interrupted|\\w*Timeout)Exception$");
+    private static final Pattern TYPE_CHECK = Pattern.compile(
+            "org\\.apache\\.kafka\\.connect\\.(converters\\..*|transforms\\.util\\.Requirements)|io\\.debezium\\.converters\\..*");
+
+    static Failure of(Throwable error) {
+        List<Throwable> causes = new ArrayList<>();
+        for (Throwable cause = error; cause != null && causes.size() < MAX_CAUSES; cause = cause.getCause()) {
+            causes.add(cause);
+        }
+        return new Failure(causes);
+    }
+
+    boolean isOutage() {
+        return answer().map(RegistryAnswer::isOutage)
+                .orElseGet(() -> !hasType(SETUP)
+                        && (hasType(TRANSIENT) || causes.stream().anyMatch(Failure::isHttpIo)));
+    }
+
+    /** Empty if settings or credentials are at fault. */
+    Optional<RejectedException> rejection(String step, DeadLetterReason reason) {
+        String why = describe(step);
+        if (answer().isPresent()) {
+            return answer().filter(answer -> answer.refusesSchema() || answer.lacksSchema())
+                    .map(answer -> new RejectedException(
+                            DeadLetterReason.SCHEMA_REJECTED,
+                            answer.refusesSchema() ? Scope.RECORD : Scope.UNKNOWN,
+                            why));
+        }
+        boolean typeCheck = origin().filter(
+                        frame -> TYPE_CHECK.matcher(frame.getClassName()).matches())
+                .isPresent();
+        // Any other error in a client is an unreadable response, such as a login page.
+        return hasType(SETUP) || causes.stream().anyMatch(cause -> passed(cause, ".rest.client."))
+                ? Optional.empty()
+                : Optional.of(new RejectedException(reason, typeCheck ? Scope.TYPE : Scope.UNKNOWN, why));
+    }
+
+    String describe(String step) {
+        return step
+                + answer().map(answer -> " failed at its schema registry (" + answer + ")")
+                        .orElseGet(() -> " failed with " + root().getClass().getName()
+                                + origin().map(frame -> " at " + frame).orElse(""));
+    }
+
+    private Optional<RegistryAnswer> answer() {
+        return causes.stream()
+                .flatMap(cause -> RegistryAnswer.in(cause).stream())
+                .findFirst();
+    }
+
+    private Throwable root() {
+        return causes.get(causes.size() - 1);
+    }
+
+    private Optional<StackTraceElement> origin() {
+        return Stream.of(root().getStackTrace())
+                .filter(frame -> !frame.getClassName().startsWith("java."))
+                .findFirst();
+    }
+
+    private boolean hasType(Pattern names) {
+        for (Throwable cause : causes) {
+            for (Class<?> type = cause.getClass(); type != null; type = type.getSuperclass()) {
+                if (names.matcher(type.getName()).find()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Parsers throw IOException for bad data too, and waiting for those would never end. */
+    private static boolean isHttpIo(Throwable cause) {
+        return cause instanceof IOException && passed(cause, ".http.");
+    }
+
+    private static boolean passed(Throwable cause, String packagePart) {
+        return Stream.of(cause.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().contains(packagePart));
+    }
+}

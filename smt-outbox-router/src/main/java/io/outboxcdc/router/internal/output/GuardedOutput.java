@@ -1,0 +1,111 @@
+package io.outboxcdc.router.internal.output;
+
+import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.output.RejectedException.Scope;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.header.Header;
+import org.apache.kafka.connect.header.Headers;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** The transforms and converters after one router. */
+final class GuardedOutput extends Output {
+
+    private final List<Stage> stages;
+    private final Encoder encoder;
+    private final OutputLimits limits;
+    private final RejectionStreak streak;
+
+    GuardedOutput(List<Stage> stages, Encoder encoder, OutputLimits limits) {
+        this.stages = stages;
+        this.encoder = encoder;
+        this.limits = limits;
+        this.streak = new RejectionStreak(limits.maxRejections());
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // a source task has only SourceRecords
+    public <R extends ConnectRecord<R>> @Nullable R event(R event, boolean expanded) throws RejectedException {
+        try {
+            return (R) convert((SourceRecord) event);
+        } catch (RejectedException e) {
+            boolean mayReadValue = !stages.isEmpty() || e.why.startsWith(Encoder.VALUE);
+            streak.rejected(e, mayReadValue && (expanded || event.value() == null));
+            throw e;
+        }
+    }
+
+    /** Transforms may change a letter's topic and key, and add headers. They cannot drop it, or change its value or own headers. */
+    @Override
+    @SuppressWarnings("unchecked") // a source task has only SourceRecords
+    public <R extends ConnectRecord<R>> R letter(R record) {
+        SourceRecord letter = (SourceRecord) record;
+        // Some transforms change the headers of their input.
+        SourceRecord routed =
+                copy(letter, letter.topic(), letter, letter.headers().duplicate());
+        for (Stage stage : stages) {
+            routed = applyOrSkip(stage, routed);
+        }
+        Headers headers = letter.headers().duplicate();
+        for (Header header : routed.headers()) {
+            if (letter.headers().lastWithName(header.key()) == null) {
+                headers.add(header);
+            }
+        }
+        try {
+            return (R) limits.check(
+                    encoder.lenient(copy(letter, routed.topic(), routed.key() == null ? letter : routed, headers)));
+        } catch (RejectedException grown) {
+            return (R) Encoder.plain(copy(letter, routed.topic(), letter, letter.headers()));
+        }
+    }
+
+    private @Nullable SourceRecord convert(SourceRecord event) throws RejectedException {
+        SourceRecord record = event;
+        for (Stage stage : stages) {
+            record = encoder.attempts().apply(stage, record).orElse(null);
+            if (record == null) {
+                return null;
+            }
+        }
+        if (!OutputLimits.hasLegalTopic(record)) {
+            throw new RejectedException(
+                    DeadLetterReason.TRANSFORM_FAILED,
+                    Scope.UNKNOWN,
+                    "the transformed record has an invalid topic name");
+        }
+        Encoded encoded = encoder.strict(record);
+        // CloudEventsConverter does this to every record that lacks the metadata of a change event.
+        if (encoded.value() == null && record.value() != null) {
+            throw OutputException.misconfigured("value.converter turned an event into a tombstone");
+        }
+        limits.check(encoded);
+        streak.accepted();
+        return encoded;
+    }
+
+    private SourceRecord applyOrSkip(Stage stage, SourceRecord letter) {
+        try {
+            return encoder.attempts()
+                    .apply(stage, letter)
+                    .filter(OutputLimits::hasLegalTopic)
+                    .orElse(letter);
+        } catch (RejectedException e) {
+            return letter;
+        }
+    }
+
+    private static SourceRecord copy(SourceRecord letter, String topic, SourceRecord keyed, Headers headers) {
+        return letter.newRecord(
+                topic,
+                null,
+                keyed.keySchema(),
+                keyed.key(),
+                letter.valueSchema(),
+                letter.value(),
+                letter.timestamp(),
+                headers);
+    }
+}

@@ -1,0 +1,29 @@
+package io.outboxcdc.router.internal.output;
+
+import io.outboxcdc.router.internal.model.DeadLetterReason;
+
+/** A transform, converter or schema registry rejected one record. It quotes no value, and so has no cause. */
+public final class RejectedException extends Exception {
+
+    private static final long serialVersionUID = 1L;
+
+    /** What the error tells about other events. */
+    enum Scope {
+        /** It concerns this record's size or schema. */
+        RECORD,
+        /** The step takes another type of data. */
+        TYPE,
+        UNKNOWN
+    }
+
+    public final DeadLetterReason reason;
+    public final String why;
+    final Scope scope;
+
+    RejectedException(DeadLetterReason reason, Scope scope, String why) {
+        super(why, null, false, false);
+        this.reason = reason;
+        this.scope = scope;
+        this.why = why;
+    }
+}
