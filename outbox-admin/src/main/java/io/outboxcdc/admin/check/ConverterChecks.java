@@ -5,16 +5,35 @@ import io.outboxcdc.admin.model.Pipeline;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 
 /** Whether the converters write what the router produces: text or bytes unchanged, unless it builds structures. */
 final class ConverterChecks {
 
     private static final String OURS = "Use io.outboxcdc.router.OutboxConverter.";
 
+    /** The column types that each of Kafka's scalar converters takes. */
+    private static final Map<String, String> SCALAR_TYPES = Map.of(
+            "BooleanConverter",
+            "bool(ean)?",
+            "ShortConverter",
+            "smallint|int2",
+            "IntegerConverter",
+            "integer|int4|date",
+            "LongConverter",
+            "bigint|int8|oid|time.*",
+            "FloatConverter",
+            "real|float4",
+            "DoubleConverter",
+            "double precision|float8|numeric.*");
+
     private ConverterChecks() {}
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
         decimals(pipeline, out);
+        cloudEvents(pipeline, out);
+        registration(pipeline, out);
+        UnguardedOutputChecks.run(pipeline, facts, out);
         for (String part : List.of("key", "value", "header")) {
             String key = part + ".converter";
             ConverterKind converter = pipeline.converter(part);
@@ -26,8 +45,8 @@ final class ConverterChecks {
                 out.errorIf(!established, key, "JsonConverter writes quotes around each " + part, fix);
             } else if (converter == ConverterKind.WORKER_DEFAULT && !header) {
                 out.warn(key, "no " + key + ": the worker's default applies, which usually quotes text", OURS);
-            } else if (converter == ConverterKind.BYTES && !header && pipeline.sendsHeartbeats()) {
-                out.error(key, "with ByteArrayConverter the first heartbeat stops the task", OURS);
+            } else if (rejectsText(pipeline, part)) {
+                singleType(pipeline, part, facts, out);
             } else if (converter == ConverterKind.STRING && part.equals("value") && pipeline.sendsHeartbeats()) {
                 out.warn(key, "StringConverter writes heartbeats as Struct{...}", OURS);
             }
@@ -41,8 +60,102 @@ final class ConverterChecks {
         String found = "the record " + part + " of " + out.object() + " is " + type;
         if (pipeline.converter(part) == ConverterKind.STRING && bytes) {
             out.error(part + ".converter", found + ": StringConverter writes a Java object's name instead", OURS);
-        } else if (pipeline.converter(part) == ConverterKind.BYTES && !bytes) {
-            out.error(part + ".converter", found + ": ByteArrayConverter fails on the first event", OURS);
+        } else if (takesOnlyBytes(pipeline, part) ? !bytes : isOtherScalar(pipeline, part, type)) {
+            // A later transform can change the type.
+            out.errorIf(
+                    !hasLaterTransforms(pipeline),
+                    part + ".converter",
+                    found + ": " + name(pipeline, part) + " fails on the first event",
+                    OURS);
+        }
+    }
+
+    /** The simple class name, also where the setting is an alias. */
+    static String name(Pipeline pipeline, String part) {
+        return pipeline.settings().plugin(part + ".converter").replaceFirst("(Converter)?$", "Converter");
+    }
+
+    static boolean rejectsText(Pipeline pipeline, String part) {
+        return takesOnlyBytes(pipeline, part) || SCALAR_TYPES.containsKey(name(pipeline, part));
+    }
+
+    static boolean writesCloudEvents(Pipeline pipeline) {
+        return name(pipeline, "value").equals("CloudEventsConverter");
+    }
+
+    /** Debezium's two converters pass other data to a delegate, except in headers. */
+    private static boolean takesOnlyBytes(Pipeline pipeline, String part) {
+        String key = part + ".converter";
+        boolean delegates = !part.equals("header")
+                && !pipeline.settings().keyword(key, "").startsWith("org.apache.")
+                && pipeline.settings().text(key + ".delegate.converter.type").isPresent();
+        return name(pipeline, part).matches("(ByteArray|BinaryData)Converter") && !delegates;
+    }
+
+    private static boolean isOtherScalar(Pipeline pipeline, String part, String type) {
+        return !type.matches(SCALAR_TYPES.getOrDefault(name(pipeline, part), ".*"))
+                && !(part.equals("value") && structured(pipeline));
+    }
+
+    private static boolean guarded(Pipeline pipeline) {
+        return pipeline.usesOutboxConnector() && pipeline.routers().stream().anyMatch(router -> !router.stock());
+    }
+
+    private static boolean hasLaterTransforms(Pipeline pipeline) {
+        List<String> aliases = pipeline.settings().list("transforms");
+        return !aliases.isEmpty()
+                && pipeline.routers().stream()
+                        .noneMatch(router -> router.alias().equals(aliases.get(aliases.size() - 1)));
+    }
+
+    private static void singleType(Pipeline pipeline, String part, Facts facts, Findings out) {
+        String key = part + ".converter";
+        String name = name(pipeline, part);
+        boolean isNew = !facts.isDeployedWith(deployed -> rejectsText(deployed, part));
+        if (part.equals("header")) {
+            out.errorIf(
+                    isNew,
+                    key,
+                    name + " fails on the first text header",
+                    "Use org.apache.kafka.connect.storage.StringConverter.");
+        } else if (pipeline.sendsHeartbeats() && !guarded(pipeline)) {
+            out.error(key, "with " + name + " the first heartbeat stops the task", OURS);
+        } else if (pipeline.settings().flag("provide.transaction.metadata", false)) {
+            out.errorIf(!hasLaterTransforms(pipeline), key, name + " fails on the first transaction record", OURS);
+        } else if (part.equals("value") && pipeline.routers().stream().anyMatch(router -> router.places("envelope"))) {
+            out.errorIf(!hasLaterTransforms(pipeline), key, name + " cannot write an envelope", OURS);
+        } else if (isNew
+                && facts.database().map(catalog -> catalog.tables().isEmpty()).orElse(true)) {
+            out.warn(
+                    key,
+                    name + " takes only one type, and no table was available to check the " + part + " against it",
+                    OURS);
+        }
+    }
+
+    private static void cloudEvents(Pipeline pipeline, Findings out) {
+        boolean fromHeaders = pipeline.settings()
+                        .keyword("value.converter.metadata.source", "value")
+                        .startsWith("header")
+                && pipeline.settings().list("transforms").size() > 1;
+        if (writesCloudEvents(pipeline) && !(fromHeaders && structured(pipeline))) {
+            out.error(
+                    "value.converter",
+                    "CloudEventsConverter discards or rejects an event unless its payload is expanded, metadata.source is header, and a transform copies source and op to headers",
+                    "Use io.outboxcdc.router.OutboxConverter with the router's cloudevents.headers=true.");
+        }
+    }
+
+    private static void registration(Pipeline pipeline, Findings out) {
+        for (String prefix : List.of("key.converter.apicurio.registry.", "value.converter.apicurio.registry.")) {
+            String key = prefix + "auto-register";
+            if (pipeline.settings().text(prefix + "url").isPresent()
+                    && pipeline.settings().text(key).isEmpty()) {
+                out.warn(
+                        key,
+                        "Apicurio registers no schema by default, so it rejects every event whose schema is not registered",
+                        "Set " + key + " to true, or to false if you register the schemas yourself.");
+            }
         }
     }
 
@@ -61,8 +174,13 @@ final class ConverterChecks {
     }
 
     private static boolean quotes(Pipeline pipeline, String part) {
-        boolean structured =
-                pipeline.routers().stream().anyMatch(router -> router.expandsPayload() || router.places("envelope"));
-        return pipeline.converter(part) == ConverterKind.JSON && !(part.equals("value") && structured);
+        // CloudEventsConverter reads its metadata from JSON headers.
+        return pipeline.converter(part) == ConverterKind.JSON
+                && !(part.equals("value") && structured(pipeline))
+                && !(part.equals("header") && writesCloudEvents(pipeline));
+    }
+
+    private static boolean structured(Pipeline pipeline) {
+        return pipeline.routers().stream().anyMatch(router -> router.expandsPayload() || router.places("envelope"));
     }
 }

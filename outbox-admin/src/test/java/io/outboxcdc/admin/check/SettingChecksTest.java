@@ -52,7 +52,6 @@ class SettingChecksTest {
         "schema.include.list, sales, table public.outbox is left out",
         "snapshot.mode, initial, rows that the slot held before are lost",
         "value.converter, org.apache.kafka.connect.json.JsonConverter, quotes around",
-        "value.converter, org.apache.kafka.connect.converters.ByteArrayConverter, the first heartbeat stops the task",
         "header.converter, org.apache.kafka.connect.json.JsonConverter, quotes around each header",
         "database.password, hunter2, exposes it",
         "producer.override.sasl.jaas.config, 'a.B required username=\"u\" password=\"hunter2\";', exposes it",
