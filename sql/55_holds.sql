@@ -64,8 +64,9 @@ BEGIN
     CREATE INDEX ON public.outbox_hold_decision USING hash (event_id);
 
     CREATE VIEW public.outbox_waiting AS
-    SELECT slot_name, aggregate_type, aggregate_id, place, event_id, source_lsn, reason, held_at
-    FROM public.outbox_held WHERE removed_step IS NULL;
+    SELECT slot_name, aggregate_type, aggregate_id, place, event_id, source_lsn, reason, held_at,
+        removed_step IS NOT NULL AS releasing -- sent, but not yet known to be in Kafka
+    FROM public.outbox_held WHERE removed_step IS NULL OR reason IS NULL;
 
     COMMENT ON TABLE public.outbox_held IS 'Undelivered events, with their payloads. Deleting a row loses its event.';
     COMMENT ON VIEW public.outbox_waiting IS 'Dead letters that hold an aggregate (with a reason), and their followers.';

@@ -1247,6 +1247,31 @@ tests:
       - eval_time: 30m
         alertname: OutboxDeadLettersUnresolved
         exp_alerts: []
+  - name: OutboxAggregatesHeld fires
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_held_aggregates{database="shop", slot="outbox"}'
+        values: '1x120'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: OutboxAggregatesHeld
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              database: shop
+              slot: outbox
+            exp_annotations:
+              summary: "Aggregates wait for a dead letter (database shop, slot outbox)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxaggregatesheld
+  - name: OutboxAggregatesHeld does not fire on the look-alike, a count that is back at zero
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_held_aggregates{database="shop", slot="outbox"}'
+        values: '1 1 0x120'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: OutboxAggregatesHeld
+        exp_alerts: []
   - name: OutboxInboxParked fires
     interval: 1m
     input_series:

@@ -124,6 +124,8 @@ final class SlotDetails {
             case DEAD_LETTERS_UNRESOLVED ->
                 Optional.of(Words.count(Math.round(value), "letter")
                         + " to redrive or discard. Run outboxctl deadletters list.");
+            case HELD_AGGREGATES ->
+                Optional.of(Words.count(Math.round(value), "held aggregate") + ". Run outboxctl deadletters list.");
             case HEARTBEAT_AGE_SECONDS -> Optional.of("The latest heartbeat is " + Words.duration(value) + " old.");
             case LAG_SECONDS -> Optional.of("The lag is " + Words.duration(value) + ".");
             case SPILLED_RECENTLY_BYTES ->

@@ -115,7 +115,7 @@ class ReferencePagesTest {
                 # Dead letters
 
                 Generated; do not edit. An invalid row goes to `dead.letter.topic` unless `on.invalid.event` is `fail`. Later events
-                of its aggregate are still delivered, so a redriven event arrives out of order.
+                of its aggregate overtake it, except with [`hold`](../how-to/release-a-held-aggregate.md).
 
                 ## Record
 

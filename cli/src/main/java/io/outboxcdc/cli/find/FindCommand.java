@@ -28,7 +28,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "find",
         description = {
-            "Finds an event by id: delivered, dead-lettered, pending, lost or unknown.",
+            "Finds an event by id: delivered, dead-lettered, held, pending, lost or unknown.",
             "Reads the outbox and scans the topics to their current end. Needs the privileges of verify. Shows no payload."
         },
         footer = {"Example:", "  outboxctl find 0193a5c2-7b1e-7c3a-9f10-5d2b8e4a6c01"},
@@ -38,7 +38,7 @@ import java.util.concurrent.Callable;
             "1:could not check",
             "2:invalid arguments",
             "3:lost, dead-lettered or discarded",
-            "4:pending or unknown"
+            "4:held, pending or unknown"
         })
 public final class FindCommand implements Callable<Integer> {
     @Parameters(paramLabel = "ID", description = "The event id, as in the id header.")

@@ -78,6 +78,11 @@ public final class InitCommand implements Callable<Integer> {
     private boolean atLeastOnce;
 
     @Option(
+            names = "--strict-order",
+            description = "Hold an aggregate's later events until its dead letter is resolved.")
+    private boolean strictOrder;
+
+    @Option(
             names = "--shards",
             paramLabel = "N",
             description = "Split the outbox by aggregate id over N slots and connectors, up to " + Shard.MAX_COUNT
@@ -98,7 +103,7 @@ public final class InitCommand implements Callable<Integer> {
             throw UsageError.of(command, "--shards is " + shards + "; it must be from 1 to " + Shard.MAX_COUNT + ".");
         }
         PipelineFiles pipeline =
-                new PipelineFiles(names(), format, compression, atLeastOnce, Optional.ofNullable(shards));
+                new PipelineFiles(names(), format, compression, atLeastOnce, strictOrder, Optional.ofNullable(shards));
         try {
             Map<String, String> files = pipeline.render(Invocation.home());
             if (!force) {

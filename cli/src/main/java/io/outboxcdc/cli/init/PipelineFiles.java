@@ -21,6 +21,7 @@ record PipelineFiles(
         EventFormat format,
         Compression compression,
         boolean atLeastOnce,
+        boolean strictOrder,
         Optional<Integer> shardCount) {
 
     static final String MONITOR = "slot-monitor.properties";
@@ -80,6 +81,9 @@ record PipelineFiles(
                 .put("table.include.list", table)
                 .put(ROUTER + "table.include.list", table)
                 .put(ROUTER + "route.topic.replacement", names.eventTopicPrefix() + "${routedByValue}");
+        if (strictOrder) {
+            config.put(ROUTER + "on.invalid.event", "hold");
+        }
         if (format == EventFormat.CLOUDEVENTS) {
             config.put(ROUTER + "cloudevents.headers", "true");
             // The default is topic.prefix, which differs between shards.

@@ -58,6 +58,9 @@ public final class VerifyReport implements FindingSink {
             } else {
                 line(out, words(kind), result.tally().count(kind));
             }
+            if (kind == Kind.ON_THE_WAY && result.held() > 0) {
+                line(out, "of these, held", result.held());
+            }
             List<String> lines = examples.getOrDefault(kind, List.of());
             lines.forEach(example -> out.println("    " + example));
             if (lines.size() == SHOWN) {

@@ -59,6 +59,10 @@ final class StatusReport {
                 .flatMap(Reading::value)
                 .ifPresent(count -> figures.put("unresolved_dead_letters", count));
         status.backlog().parked().value().ifPresent(count -> figures.put("parked_messages", count));
+        status.backlog().held().value().ifPresent(held -> {
+            figures.put("held_aggregates", held.aggregates());
+            figures.put("held_events", held.events());
+        });
         if (slots.size() > 1) {
             Map<String, Health> shards = new LinkedHashMap<>();
             slots.forEach(each -> shards.put(each.expected().slot(), HealthReport.ofShard(each)));

@@ -162,6 +162,7 @@ public final class JsonReport implements FindingSink, AutoCloseable {
         for (Kind kind : Kind.values()) {
             json.writeNumberField(name(kind), result.tally().count(kind));
         }
+        json.writeNumberField("held", result.held());
         json.writeNumberField("sent_again", result.tally().sentAgain());
         json.writeNumberField("order_not_judged", result.tally().withoutSequence());
         json.writeNumberField("order_tied", result.tally().tied());

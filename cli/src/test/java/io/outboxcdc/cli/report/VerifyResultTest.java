@@ -69,7 +69,8 @@ class VerifyResultTest {
                         DeliveryState.MISSING,
                         new OrderSource.None(),
                         true,
-                        List.of())))
+                        List.of(),
+                        0)))
                 .contains("need a replay")
                 .doesNotContain("may still be on the way");
     }
@@ -94,6 +95,7 @@ class VerifyResultTest {
                 DeliveryState.CONFIRMED,
                 new OrderSource.None(),
                 complete,
-                List.of());
+                List.of(),
+                0);
     }
 }

@@ -39,7 +39,8 @@ record Overview(View view) {
                 .filter(found -> found.state().equals("PAUSED"))
                 .isPresent();
         return switch (alert.rule()) {
-            case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED -> "outboxctl deadletters list" + connector;
+            case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED, AGGREGATES_HELD ->
+                "outboxctl deadletters list" + connector;
             case INBOX_PARKED -> "outboxctl inbox list";
             case PARTITIONS_SHORT, PARTITIONS_END_SOON, UPKEEP_FAILING -> "outboxctl maintain";
             case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, EVENTS_OWED -> "outboxctl slot recover --dry-run" + connector;

@@ -93,6 +93,12 @@ record SettingChecks(Pipeline pipeline, Findings out) {
     }
 
     private void router(Router router) {
+        if (router.holdsAggregates() && !pipeline.usesOutboxConnector()) {
+            out.error(
+                    "HOLD_UNSUPPORTED",
+                    router.setting("on.invalid.event") + "=hold: this connector class cannot hold an aggregate",
+                    "Set connector.class to io.outboxcdc.router.OutboxConnector.");
+        }
         if (router.options().text("predicate").isPresent()) {
             out.warn(
                     "predicate",

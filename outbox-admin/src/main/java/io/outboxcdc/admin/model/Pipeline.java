@@ -169,6 +169,10 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
         return settings.plugin("connector.class").matches("Outbox(Connector)?");
     }
 
+    public boolean holdsAggregates() {
+        return routers.stream().anyMatch(Router::holdsAggregates);
+    }
+
     public boolean requiresExactlyOnce() {
         return settings.keyword("exactly.once.support", "requested").equals("required");
     }

@@ -87,6 +87,11 @@ public record Router(String alias, boolean stock, ConnectorSettings options) {
                 .toList();
     }
 
+    /** Whether the later events of an aggregate wait for its dead letter. */
+    public boolean holdsAggregates() {
+        return !stock && options.keyword("on.invalid.event", "").equals("hold");
+    }
+
     public boolean dropsSnapshot() {
         return !stock && options.keyword("snapshot.events", "route").equals("drop");
     }

@@ -20,6 +20,8 @@ public record RedrivePlan(List<Group> groups) {
         PARTIAL_LETTER,
         /** A later event of its aggregate was, or may have been, published. */
         OVERTAKEN,
+        /** The publisher holds the later events, so their rows prove nothing. */
+        FOLLOWERS_HELD,
         /** An earlier letter of its aggregate stays unresolved. */
         AFTER_UNRESOLVED,
         /** Known only once the redrive has tried the row. */
@@ -39,7 +41,7 @@ public record RedrivePlan(List<Group> groups) {
         if (facts.contains(Fact.ROW_DELETED) && (!options.rebuild() || facts.contains(Fact.PARTIAL_LETTER))) {
             return options.rebuild() ? RedriveOutcome.LETTER_INCOMPLETE : RedriveOutcome.ROW_MISSING;
         }
-        if (!options.outOfOrder() && facts.contains(Fact.OVERTAKEN)) {
+        if (!options.outOfOrder() && facts.contains(Fact.OVERTAKEN) && !facts.contains(Fact.FOLLOWERS_HELD)) {
             return RedriveOutcome.OUT_OF_ORDER;
         }
         if (!options.outOfOrder() && facts.contains(Fact.AFTER_UNRESOLVED)) {

@@ -95,6 +95,7 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
         mark(Fact.PARTIAL_LETTER, "entry IS NULL AND body IS NULL");
         if (!options.outOfOrder()) {
             published.markOutOfOrder();
+            mark(Fact.FOLLOWERS_HELD, HeldLetters.of(source).holdsItsAggregate());
         }
         decide();
         source.execute("CREATE INDEX ON plan (number); ANALYZE plan");

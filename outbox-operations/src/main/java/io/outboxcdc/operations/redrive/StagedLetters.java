@@ -4,6 +4,7 @@ import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.kafka.RecordText;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.TableId;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -22,7 +23,7 @@ public final class StagedLetters {
     private static final String CREATE = """
             CREATE TEMPORARY TABLE letter (target int, topic_id text, record_partition int, record_offset bigint, record_millis bigint,
                 letter_fingerprint uuid, event_id text, reason text, event text, selected boolean,
-                aggregate_type text, aggregate_id text, record_key text, body text)""";
+                aggregate_type text, aggregate_id text, record_key text, body text, source_lsn text)""";
 
     private static final String COLUMNS =
             "topic_id, record_partition, record_offset, record_millis, letter_fingerprint, event_id, reason";
@@ -59,7 +60,7 @@ public final class StagedLetters {
         source.scan(
                 false,
                 batch -> source.insert(
-                        "INSERT INTO letter VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, nullif(?, ''))",
+                        "INSERT INTO letter VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, nullif(?, ''), ?)",
                         batch.stream()
                                 .map(entry -> values(entry, selection.test(entry.letter()), body))
                                 .toList()));
@@ -97,6 +98,7 @@ public final class StagedLetters {
 
     /** Resolves the letters of the events that a query for {@code (target, event)} returns. */
     void resolve(String state, String events) throws SQLException {
+        HeldLetters.of(source).resolve(state, events);
         for (TableId journal : journals) {
             source.execute(RESOLVE.formatted(journal.sql(), events), state);
         }
@@ -122,6 +124,7 @@ public final class StagedLetters {
                 row.text(ColumnRole.AGGREGATE_TYPE),
                 row.text(ColumnRole.KEY),
                 PublishedEvents.key(record),
-                selected ? body.apply(letter, row) : "");
+                selected ? body.apply(letter, row) : "",
+                RecordText.header(record.headers(), "outbox.source.lsn").orElse(""));
     }
 }

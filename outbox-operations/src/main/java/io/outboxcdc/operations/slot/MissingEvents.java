@@ -41,6 +41,7 @@ record MissingEvents(
 
     RemovedRecords.Counts removeDelivered(ReplayQueue queue) throws SQLException {
         queue.removeDiscarded();
+        HeldRows.removeFrom(queue, connection, slot, tables);
         RemovedRecords.Counts counts =
                 removed.isPresent() ? removed.get().skip(connection, queue) : RemovedRecords.Counts.NONE;
         PublishedIdTable.removeDelivered(queue);

@@ -109,9 +109,11 @@ public record RecoveryPlanner(
                     .filter(offset ->
                             offset.committed().isPresent() && offset.processed().isPresent())
                     .flatMap(StoredOffset::time);
-            boolean contiguous = facts.deliveryWasContiguous(
-                    target.connector().stopsAtGaps(),
-                    target.database(connection).mayHavePassedGap());
+            // A connector that holds delivers some events after later ones.
+            boolean contiguous = !tables.pipeline().holdsAggregates()
+                    && facts.deliveryWasContiguous(
+                            target.connector().stopsAtGaps(),
+                            target.database(connection).mayHavePassedGap());
             replay.skip(new RemovedRecords(
                     cleanupByType(publishedIds),
                     offsetTime,
@@ -134,8 +136,9 @@ public record RecoveryPlanner(
     }
 
     private boolean kafkaLacksEvents() throws InterruptedException {
-        Tally tally = verify((finding, id, place) -> {}).tally();
-        if (tally.count(Kind.LOST) == 0 && tally.count(Kind.ON_THE_WAY) > 0) {
+        VerifyResult result = verify((finding, id, place) -> {});
+        Tally tally = result.tally();
+        if (tally.count(Kind.LOST) == 0 && tally.count(Kind.ON_THE_WAY) > result.held()) {
             throw new OperationException("Cannot tell yet whether " + tally.count(Kind.ON_THE_WAY)
                     + " events are pending or lost: slot " + target.slot()
                     + " has not confirmed them. Retry with a longer --wait. Nothing was changed.");

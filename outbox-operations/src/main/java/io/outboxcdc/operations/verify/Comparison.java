@@ -38,6 +38,7 @@ final class Comparison implements AutoCloseable {
     private final VerifyOptions options;
     private final FindingSink sink;
     private final Set<UUID> discardedLetters = new HashSet<>();
+    private final HeldIds held = new HeldIds();
     private long discarded;
     private long withoutId;
     private long replays;
@@ -114,13 +115,24 @@ final class Comparison implements AutoCloseable {
             }
         });
         report(batch, lanes);
-        return tally;
+        return held.corrected(tally);
     }
 
     void readDiscarded(Connection connection, List<MappedTable> tables) throws SQLException {
         for (MappedTable table : tables) {
             discardedLetters.addAll(DeadLetterJournal.of(connection, table.id()).discarded());
         }
+    }
+
+    void readHeld(Connection connection, List<MappedTable> tables) throws SQLException {
+        held.read(connection, tables, options);
+        if (options.eventId().filter(held::contains).isPresent()) {
+            sink.held();
+        }
+    }
+
+    long held() {
+        return held.matched();
     }
 
     long discarded() {
@@ -144,9 +156,10 @@ final class Comparison implements AutoCloseable {
     private void report(List<Finding> batch, List<TopicPartition> lanes) {
         Map<UUID, String> texts = ids.ids(batch.stream().map(Finding::id).toList());
         for (Finding finding : batch) {
+            String id = Objects.requireNonNull(texts.get(finding.id()));
             sink.take(
-                    finding,
-                    Objects.requireNonNull(texts.get(finding.id())),
+                    held.corrected(finding, id),
+                    id,
                     Optional.ofNullable(finding.at()).map(at -> place(lanes.get(at.lane()), at)));
         }
         batch.clear();

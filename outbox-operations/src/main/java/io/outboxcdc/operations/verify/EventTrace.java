@@ -23,6 +23,7 @@ public final class EventTrace implements FindingSink {
         LOST(
                 3,
                 "The row is in the outbox, but not in Kafka, and the slot will not deliver it. Run outboxctl slot recover."),
+        HELD(4, "It waits for an earlier dead letter of its aggregate. Run outboxctl deadletters list."),
         PENDING(4, "The row is in the outbox and has not reached Kafka yet."),
         UNKNOWN(4, "The topics have no such event: it was never committed, or has been deleted.");
 
@@ -43,12 +44,14 @@ public final class EventTrace implements FindingSink {
     private final Set<Kind> findings = EnumSet.noneOf(Kind.class);
     private boolean delivered;
     private boolean discarded;
+    private boolean held;
 
     @Override
     public void restart() {
         records.clear();
         findings.clear();
         delivered = false;
+        held = false;
         discarded = false;
     }
 
@@ -71,6 +74,11 @@ public final class EventTrace implements FindingSink {
         discarded = true;
     }
 
+    @Override
+    public void held() {
+        held = true;
+    }
+
     public List<RecordView> records() {
         return records;
     }
@@ -79,6 +87,9 @@ public final class EventTrace implements FindingSink {
     public Status status(DeliveryState slot) {
         if (findings.contains(Kind.LOST)) {
             return Status.LOST;
+        }
+        if (held && !delivered) {
+            return Status.HELD;
         }
         if (findings.contains(Kind.ON_THE_WAY)) {
             return slot == DeliveryState.MISSING ? Status.LOST : Status.PENDING;

@@ -35,6 +35,9 @@ public interface FindingSink {
     /** The record that was just read is a discarded dead letter. */
     default void discarded() {}
 
+    /** The event that is searched for waits after a dead letter. */
+    default void held() {}
+
     static FindingSink both(FindingSink one, FindingSink other) {
         return new FindingSink() {
             @Override

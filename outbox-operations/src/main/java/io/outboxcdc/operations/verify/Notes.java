@@ -24,6 +24,10 @@ final class Notes {
     List<String> all(SlotScope scope, DeliveryState slots, Retention retention, Comparison comparison) {
         delivery(scope, slots, retention);
         if (options.eventId().isEmpty()) {
+            add(
+                    comparison.held() > 0,
+                    comparison.held()
+                            + " of the events on the way are held after a dead letter: see docs/how-to/release-a-held-aggregate.md.");
             scope(comparison);
             order();
         }

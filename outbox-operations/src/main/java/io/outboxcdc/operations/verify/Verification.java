@@ -74,6 +74,7 @@ public final class Verification {
             topics.include(database.topics());
             SlotScope scope = SlotScope.read(database.connection(), options, rows);
             DeliveryState slots = scope.await(database.connection(), rows, options.grace(), progress);
+            comparison.readHeld(database.connection(), rows.tables());
             Set<TopicPartition> unreadable = topics.awaitTransactions(options.grace(), progress);
             Unread unread =
                     new Unread(DetachedPartitions.read(database.connection(), rows.tables(), options), unreadable);
@@ -148,7 +149,8 @@ public final class Verification {
                 slots,
                 rows.order(),
                 unread.isNothing() && rows.absentTypes().isEmpty() && !ordersNothing(tally) && !ambiguous,
-                notes);
+                notes,
+                comparison.held());
     }
 
     private static boolean missesOrIsLate(Tally tally) {

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** The result of a comparison. It is {@code complete} if all selected rows, types and topics were read, and a requested order was checked. */
+/**
+ * The result of a comparison. It is {@code complete} if all selected rows, types and topics were read, and a requested order was checked.
+ * {@code held} counts the events on the way that wait after a dead letter. */
 public record VerifyResult(
         List<String> tables,
         Tally tally,
@@ -18,7 +20,8 @@ public record VerifyResult(
         DeliveryState slots,
         OrderSource order,
         boolean complete,
-        List<String> notes) {
+        List<String> notes,
+        long held) {
 
     /** The verdict, each with the exit code of the command. */
     public enum Verdict {
@@ -63,7 +66,7 @@ public record VerifyResult(
     VerifyResult withNote(String note) {
         List<String> all = new ArrayList<>(notes);
         all.add(note);
-        return new VerifyResult(tables, tally, records, recordsWithoutId, topics, slots, order, complete, all);
+        return new VerifyResult(tables, tally, records, recordsWithoutId, topics, slots, order, complete, all, held);
     }
 
     /** Why a result without faults is undecided. */
@@ -72,7 +75,10 @@ public record VerifyResult(
         if (tally.committed() == 0) {
             doubts.add("there is no row to compare");
         }
-        if (tally.count(Kind.ON_THE_WAY) > 0) {
+        if (held > 0) {
+            doubts.add("events are held");
+        }
+        if (tally.count(Kind.ON_THE_WAY) > held) {
             doubts.add(
                     slots == DeliveryState.MISSING
                             ? "the slot is lost or missing, and undelivered rows need a replay"

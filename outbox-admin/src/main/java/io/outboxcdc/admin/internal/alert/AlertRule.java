@@ -147,6 +147,7 @@ public enum AlertRule {
     DEAD_LETTERS_MANY(PAGE, above(Metric.DEAD_LETTERS_RECENTLY, 100), Hold.NONE, "The dead-letter rate is high"),
     DEAD_LETTERS_UNRESOLVED(
             WARNING, above(Metric.DEAD_LETTERS_UNRESOLVED, 0), Hold.MINUTES_10, "Dead letters are unresolved"),
+    AGGREGATES_HELD(WARNING, above(Metric.HELD_AGGREGATES, 0), Hold.MINUTES_5, "Aggregates wait for a dead letter"),
     INBOX_PARKED(WARNING, above(Metric.INBOX_PARKED_MESSAGES, 0), Hold.NONE, "A consumer has parked messages"),
     PARTITIONS_SHORT(
             WARNING,

@@ -27,6 +27,7 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
             AlertRule.PREFLIGHT,
             AlertRule.DEAD_LETTERS,
             AlertRule.DEAD_LETTERS_UNRESOLVED,
+            AlertRule.AGGREGATES_HELD,
             AlertRule.INBOX_PARKED,
             AlertRule.CONNECT_UNREADABLE,
             AlertRule.RELAY_LATE);

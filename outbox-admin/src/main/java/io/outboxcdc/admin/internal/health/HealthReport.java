@@ -38,7 +38,7 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
                     .flatMap(each -> each.lags().stream())
                     .toList();
             List<Stage> stages = new ArrayList<>(source(slot));
-            stages.add(Stage.topics(slot.observation(), backlog.deadLetters()));
+            stages.add(Stage.topics(slot.observation(), backlog.deadLetters()).withHeld(backlog.held()));
             stages.add(Stage.consumers(backlog.parked(), lags));
             pipelines.put(key, stages);
         }
@@ -50,6 +50,8 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
                         .value()
                         .flatMap(ServerFacts::relay)
                         .map(Stage::relay)
+                        .map(relay -> relay.withHeld(Objects.requireNonNull(backlogs.get(database.name()))
+                                .held()))
                         .ifPresent(stages::add);
                 stages.add(Stage.consumers(
                         Objects.requireNonNull(backlogs.get(database.name())).parked(), List.of()));

@@ -3,6 +3,7 @@ package io.outboxcdc.admin.internal.health;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.GroupLag;
+import io.outboxcdc.admin.internal.state.HeldCount;
 import io.outboxcdc.admin.internal.state.Observation;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.RelayFacts;
@@ -14,6 +15,7 @@ import io.outboxcdc.admin.internal.state.Words;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import static io.outboxcdc.admin.internal.health.Health.DEGRADED;
 import static io.outboxcdc.admin.internal.health.Health.FAILING;
@@ -123,6 +125,18 @@ public record Stage(String name, Health health, String detail) {
         Stage inbox = counted("Consumers", parked, "parked inbox message");
         String lag = Words.count(lags.stream().mapToLong(GroupLag::records).sum(), "record");
         return lags.isEmpty() ? inbox : new Stage(inbox.name, inbox.health, inbox.detail + "; lag " + lag);
+    }
+
+    /** Adds the held aggregates, unless there are none or the stage already says why nothing could be counted. */
+    Stage withHeld(Reading<HeldCount> held) {
+        if (held.value().map(HeldCount.NONE::equals).orElse(health == UNKNOWN || health == FAILING)) {
+            return this;
+        }
+        Health own = held.value().isPresent() ? DEGRADED : UNKNOWN;
+        String text = held.value()
+                .map(HeldCount::describe)
+                .orElse("held aggregates: " + held.reason().orElse(""));
+        return new Stage(name, Health.worst(Stream.of(health, own)), detail + "; " + text);
     }
 
     private static Stage counted(String name, Reading<Long> count, String noun) {

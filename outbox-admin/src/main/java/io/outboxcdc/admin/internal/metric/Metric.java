@@ -38,6 +38,8 @@ public enum Metric {
     DEAD_LETTERS_RECENTLY(Of.SLOT, "Dead letters in the last ten minutes"),
     DEAD_LETTERS_UNRESOLVED(Of.SLOT, "Dead letters that were neither redriven nor discarded"),
     DEAD_LETTERS_UNRESOLVED_BY_REASON(Of.SLOT_REASON, "Unresolved dead letters, for each reason that has any"),
+    HELD_AGGREGATES(Of.SLOT, "Aggregate ids that wait for a dead letter to be resolved"),
+    HELD_EVENTS(Of.SLOT, "Later events of held aggregates"),
     OUTBOX_ROWS(Of.SLOT, "Estimated rows in the outbox"),
     OUTBOX_BYTES(Of.SLOT, "Size of the outbox with its indexes"),
     OUTBOX_PARTITIONS(Of.SLOT, "Partitions of the outbox"),

@@ -48,6 +48,10 @@ public final class UnresolvedWatch implements AutoCloseable {
             counts.parked()
                     .ifPresent(parked ->
                             all.add(new Measurement(Metric.INBOX_PARKED_MESSAGES, List.of(name), (double) parked)));
+            counts.held().forEach((slot, held) -> {
+                all.add(new Measurement(Metric.HELD_AGGREGATES, List.of(name, slot), (double) held.aggregates()));
+                all.add(new Measurement(Metric.HELD_EVENTS, List.of(name, slot), (double) held.events()));
+            });
             counts.letters().forEach((slot, reasons) -> {
                 all.add(new Measurement(
                         Metric.DEAD_LETTERS_UNRESOLVED,

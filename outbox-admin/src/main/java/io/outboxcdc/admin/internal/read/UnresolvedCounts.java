@@ -6,6 +6,7 @@ import io.outboxcdc.admin.inbox.ParkedMessages;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Backlog;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.HeldCount;
 import io.outboxcdc.admin.internal.state.PublicationFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.kafka.TopicScanner;
@@ -35,7 +36,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Counts one database's unresolved dead letters and parked inbox messages. It has its own thread and connection, because a flood of
+ * Counts one database's unresolved dead letters, held aggregates and parked inbox messages. It has its own thread and connection, because a flood of
  * letters must not delay a sample. A count that cannot be read keeps its last value.
  */
 public final class UnresolvedCounts implements AutoCloseable {
@@ -60,6 +61,8 @@ public final class UnresolvedCounts implements AutoCloseable {
     private final Map<String, Map<String, Long>> letters = new ConcurrentHashMap<>();
     private final Map<String, Reading<Long>> lettersByPipeline = new ConcurrentHashMap<>();
     private final Map<String, Reading<Long>> parkedByPipeline = new ConcurrentHashMap<>();
+    private final Map<String, Reading<HeldCount>> heldByPipeline = new ConcurrentHashMap<>();
+    private final Map<String, HeldCount> held = new ConcurrentHashMap<>();
     private volatile OptionalLong parked = OptionalLong.empty();
     private volatile Future<?> reading = CompletableFuture.completedFuture(null);
 
@@ -97,6 +100,11 @@ public final class UnresolvedCounts implements AutoCloseable {
         return Map.copyOf(letters);
     }
 
+    /** By slot, which is empty for a database that has only a relay. */
+    public Map<String, HeldCount> held() {
+        return Map.copyOf(held);
+    }
+
     /** Empty until it was read. */
     public OptionalLong parked() {
         return parked;
@@ -118,10 +126,13 @@ public final class UnresolvedCounts implements AutoCloseable {
     private Backlog backlog(String key, boolean withKafka) {
         return new Backlog(
                 withKafka ? Optional.of(lettersByPipeline.getOrDefault(key, Backlog.NOT_COUNTED)) : Optional.empty(),
-                parkedByPipeline.getOrDefault(key, Backlog.NOT_COUNTED));
+                parkedByPipeline.getOrDefault(key, Backlog.NOT_COUNTED),
+                heldByPipeline.getOrDefault(key, Reading.known(HeldCount.NONE)));
     }
 
     private void read(Map<String, PublicationFacts> bySlot) {
+        // First, so that no count of parked messages lets the verdict be healthy before this one is known.
+        countHeld(bySlot);
         Reading<ParkedMessages> messages = connection.attempt(ParkedMessages::read);
         messages.value().ifPresent(found -> parked = OptionalLong.of(found.total()));
         parkedByPipeline.put(
@@ -153,6 +164,35 @@ public final class UnresolvedCounts implements AutoCloseable {
                                         .flatMap(count -> count)));
             }
         }
+    }
+
+    /** The first shard stands for all, as with dead letters. */
+    private void countHeld(Map<String, PublicationFacts> bySlot) {
+        if (database.slots().isEmpty()) {
+            putHeld(
+                    database.name(),
+                    "",
+                    connection.attempt(
+                            open -> HoldTables.of(open, any -> true, false).count(open, List.of())));
+        }
+        for (ExpectedSlot slot : database.slots()) {
+            PublicationFacts facts = bySlot.get(slot.slot());
+            if (facts != null && !Shard.of(slot.slot()).follows(held.keySet().stream())) {
+                putHeld(
+                        slot.key(),
+                        slot.slot(),
+                        connection.attempt(open -> HoldTables.of(
+                                        open,
+                                        facts.tables(slot)::contains,
+                                        facts.pipeline().holdsAggregates())
+                                .count(open, List.of(slot.slot()))));
+            }
+        }
+    }
+
+    private void putHeld(String key, String slot, Reading<HeldCount> count) {
+        heldByPipeline.put(key, count);
+        count.value().ifPresent(known -> held.put(slot, known));
     }
 
     /** An inbox in the schema of another pipeline's outbox belongs to that service. */

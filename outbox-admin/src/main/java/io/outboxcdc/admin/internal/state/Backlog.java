@@ -8,7 +8,7 @@ import java.util.Optional;
  * @param deadLetters unresolved ones; empty if Kafka is not configured
  * @param parked inbox messages
  */
-public record Backlog(Optional<Reading<Long>> deadLetters, Reading<Long> parked) {
+public record Backlog(Optional<Reading<Long>> deadLetters, Reading<Long> parked, Reading<HeldCount> held) {
 
     public static final Reading<Long> NOT_COUNTED = Reading.unknown("not counted yet");
 }

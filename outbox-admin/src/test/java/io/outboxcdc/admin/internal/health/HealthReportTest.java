@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.metric.Measurements;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.state.Backlog;
+import io.outboxcdc.admin.internal.state.HeldCount;
 import io.outboxcdc.admin.internal.state.Observation;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.SampleBuilder;
@@ -87,7 +88,9 @@ class HealthReportTest {
         List<Measurement> measured = Measurements.of(snapshot, new Measurements.Extras(new KafkaHistory()));
         return HealthReport.of(
                 snapshot,
-                Map.of(sample.expected().key(), new Backlog(Optional.empty(), Reading.known(0L))),
+                Map.of(
+                        sample.expected().key(),
+                        new Backlog(Optional.empty(), Reading.known(0L), Reading.known(HeldCount.NONE))),
                 AlertCondition.of(snapshot, measured, Set.of(disabled), (rule, labels) -> true));
     }
 }

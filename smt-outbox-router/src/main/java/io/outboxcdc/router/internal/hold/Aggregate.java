@@ -55,8 +55,4 @@ record Aggregate(UUID key, String type) {
     Aggregate heldFor(DeadLetterReason reason) {
         return reason.blamesType() ? new Aggregate(key, ANY_TYPE) : this;
     }
-
-    boolean covers(Aggregate other) {
-        return key.equals(other.key) && (type.equals(ANY_TYPE) || type.equals(other.type));
-    }
 }

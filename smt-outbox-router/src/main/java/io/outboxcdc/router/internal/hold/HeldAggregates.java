@@ -30,11 +30,16 @@ final class HeldAggregates {
         }
     }
 
-    /** During a release all types of the key wait, because a follower may yet prove to have a wrong one. */
-    boolean delays(Aggregate aggregate) {
-        List<String> held = types.get(aggregate.key());
-        return held != null
-                && (held.contains(aggregate.type()) || held.contains(Aggregate.ANY_TYPE) || isDue(aggregate.key()));
+    /**
+     * Every event with a held key passes through the ledger, because it may be a redrive with another type. Unless its own
+     * aggregate is held, it is due at once.
+     */
+    void addFollower(Aggregate aggregate) {
+        List<String> held = types.getOrDefault(aggregate.key(), List.of());
+        if (!held.contains(aggregate.type())) {
+            markDue(aggregate.key());
+        }
+        add(aggregate);
     }
 
     boolean contains(UUID key) {

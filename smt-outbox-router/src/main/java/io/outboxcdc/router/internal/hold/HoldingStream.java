@@ -116,7 +116,7 @@ final class HoldingStream {
         }
         writtenStep = step;
         held.add(letter.aggregate());
-        followers.forEach(follower -> held.add(follower.aggregate()));
+        followers.forEach(follower -> held.addFollower(follower.aggregate()));
         batch.held(letter, verdict, followers);
         if (batch.age().compareTo(LONGEST_BATCH) > 0) {
             batch.postponeAfter(letter.step());
@@ -153,7 +153,7 @@ final class HoldingStream {
         List<Arrival> followers = new ArrayList<>();
         for (SourceRecord record : records) {
             Arrival.of(record, reader)
-                    .filter(arrival -> held.delays(arrival.aggregate()))
+                    .filter(arrival -> held.contains(arrival.aggregate().key()))
                     .ifPresentOrElse(followers::add, () -> flowing.add(record));
         }
         if (!followers.isEmpty()) {
@@ -161,7 +161,7 @@ final class HoldingStream {
             writtenStep = step;
         }
         for (Arrival follower : followers) {
-            held.add(follower.aggregate());
+            held.addFollower(follower.aggregate());
             releaseFirst += held.isDue(follower.aggregate().key()) ? 2 : 0;
         }
         return new OfferedBatch(flowing, false);

@@ -66,7 +66,6 @@ final class OfferedBatch {
         }
         return byKey.getOrDefault(letter.aggregate().key(), List.of()).stream()
                 .filter(other -> other.step() > letter.step() && !withheld.contains(other.step()))
-                .filter(other -> letter.aggregate().covers(other.aggregate()))
                 .toList();
     }
 

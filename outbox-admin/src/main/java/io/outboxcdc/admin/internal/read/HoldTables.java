@@ -1,0 +1,63 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.HeldCount;
+import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The outboxes of a pipeline that have the tables of {@code 55_holds.sql}. */
+public record HoldTables(List<TableId> outboxes) {
+
+    private static final String FIND = """
+            SELECT nspname, left(relname, -8) FROM pg_class c
+            JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid AND attname = 'releasing'
+            WHERE relkind = 'v' AND right(relname, 8) = '_waiting'
+              AND (? OR has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'))""";
+
+    private static final String COUNT = """
+            SELECT count(*), coalesce(sum(events), 0) FROM (
+                SELECT count(*) FILTER (WHERE reason IS NULL) AS events FROM %s AS waiting WHERE NOT releasing GROUP BY aggregate_id) AS held""";
+
+    /** Unless the pipeline is known to hold, tables that the role cannot read are omitted. */
+    public static HoldTables of(Connection connection, Predicate<TableId> isOutbox, boolean holds) throws SQLException {
+        return new HoldTables(
+                Sql.list(connection, FIND, row -> new TableId(row.getString(1), row.getString(2)), holds).stream()
+                        .filter(isOutbox)
+                        .toList());
+    }
+
+    public boolean isEmpty() {
+        return outboxes.isEmpty();
+    }
+
+    /** A condition on {@code slot_name} for the relay and all shards of these slots. */
+    public static String ofSlots(List<String> slots) {
+        return slots.stream()
+                .map(slot -> "|" + Shard.of(slot).base() + "(_[0-9]+_of_[0-9]+)?")
+                .collect(Collectors.collectingAndThen(
+                        Collectors.joining("", "^(", ")$"), names -> "slot_name ~ " + Sql.literal(names)));
+    }
+
+    /** A subquery with the columns of {@code outbox_waiting}. There must be a table. */
+    public String waiting(List<String> slots) {
+        return outboxes.stream()
+                .map(outbox -> "SELECT * FROM " + Sql.related(outbox, "waiting").sql() + " WHERE " + ofSlots(slots))
+                .collect(Collectors.joining(" UNION ALL ", "(", ")"));
+    }
+
+    HeldCount count(Connection connection, List<String> slots) throws SQLException {
+        return isEmpty()
+                ? HeldCount.NONE
+                : Sql.list(
+                                connection,
+                                COUNT.formatted(waiting(slots)),
+                                row -> new HeldCount(row.getLong(1), row.getLong(2)))
+                        .get(0);
+    }
+}

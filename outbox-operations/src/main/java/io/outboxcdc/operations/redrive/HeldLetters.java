@@ -1,0 +1,63 @@
+package io.outboxcdc.operations.redrive;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.read.HoldTables;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.SQLException;
+import java.util.stream.Collectors;
+
+/** Letters that hold their aggregate. The publisher recognizes a redrive by its id and key, and must be told of any other resolution. */
+record HeldLetters(LetterSource source, HoldTables holds) {
+
+    private static final String HOLDS = """
+            EXISTS (SELECT FROM letter JOIN %s AS waiting USING (event_id, source_lsn)
+                WHERE (letter.target, letter.event) = (plan.target, plan.event) AND waiting.reason IS NOT NULL
+                  AND plan.aggregate_id IN (plan.original_key, waiting.aggregate_id) AND waiting.aggregate_type IN ('', plan.aggregate_type))""";
+
+    /** A restarting task may be about to store its hold again, so a connector that holds gets the decision in any case. */
+    private static final String DECIDE = """
+            INSERT INTO %s (event_id, source_lsn, new_event_id)
+            SELECT DISTINCT event_id, source_lsn, new_id FROM letter JOIN (%s) AS decided (target, event, new_id) USING (target, event)
+            WHERE %s AND source_lsn <> '' OR EXISTS (
+                SELECT FROM %s AS waiting WHERE (waiting.event_id, waiting.source_lsn) = (letter.event_id, letter.source_lsn))""";
+
+    /** An event with another key leaves its aggregate. A letter spells a binary key differently from the row. */
+    private static final String CHANGED = """
+            SELECT target, event, CASE WHEN NOT moved THEN event_id END FROM plan, LATERAL (
+                SELECT aggregate_id <> original_key AND NOT EXISTS (
+                    SELECT FROM %s AS waiting WHERE (waiting.event_id, waiting.aggregate_id) = (plan.event, plan.aggregate_id))) AS key (moved)
+            WHERE (moved OR event_id <> event) AND (target, event) IN (%s)""";
+
+    static HeldLetters of(LetterSource source) throws SQLException {
+        return new HeldLetters(
+                source,
+                HoldTables.of(
+                        source.connection(),
+                        source.tableIds()::contains,
+                        source.outbox().pipeline().holdsAggregates()));
+    }
+
+    /** A condition on {@code plan}: the later events of the corrected aggregate wait for this one. */
+    String holdsItsAggregate() {
+        return holds.outboxes().stream()
+                .map(outbox ->
+                        " OR " + HOLDS.formatted(Sql.related(outbox, "waiting").sql()))
+                .collect(Collectors.joining("", "false", ""));
+    }
+
+    /** {@code events} is a query for {@code (target, event)}. */
+    void resolve(String state, String events) throws SQLException {
+        for (TableId outbox : holds.outboxes()) {
+            String waiting = Sql.related(outbox, "waiting").sql();
+            String decided = state.equals("redriven")
+                    ? CHANGED.formatted(waiting, events)
+                    : "SELECT *, NULL::text FROM (" + events + ") AS resolved";
+            source.execute(DECIDE.formatted(
+                    Sql.related(outbox, "hold_decision").sql(),
+                    decided,
+                    source.outbox().pipeline().holdsAggregates(),
+                    waiting));
+        }
+    }
+}
