@@ -90,7 +90,7 @@ public final class SlotMonitor implements AutoCloseable {
         this.details = new AlertDetails(
                 configuration.secrets(), configuration.thresholds().writerAge());
         this.actions = new Actions(configuration.actions(), sources);
-        this.upkeep = new UpkeepSchedule(configuration.upkeeps());
+        this.upkeep = new UpkeepSchedule(configuration);
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
         this.stateFile = new StateFile(configuration.stateFile());
         this.server = ReadOnlyServer.start(

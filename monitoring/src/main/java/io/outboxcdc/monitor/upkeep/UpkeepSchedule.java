@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.metric.MaintenanceCounts;
 import io.outboxcdc.client.inbox.InboxRetention;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
+import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
 import io.outboxcdc.sql.TableName;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -38,8 +39,8 @@ public final class UpkeepSchedule implements AutoCloseable {
     private final ScheduledExecutorService threads;
 
     /** Upkeep of these databases; nothing is done before {@link #start}. */
-    public UpkeepSchedule(List<UpkeepTarget> targets) {
-        this.targets = List.copyOf(targets);
+    public UpkeepSchedule(Configuration configuration) {
+        this.targets = configuration.upkeeps();
         this.threads = Executors.newScheduledThreadPool(targets.size(), work -> {
             Thread thread = new Thread(work, APPLICATION_NAME);
             thread.setDaemon(true);

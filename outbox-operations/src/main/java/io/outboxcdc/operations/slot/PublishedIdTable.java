@@ -3,6 +3,7 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
+import io.outboxcdc.operations.topic.HeaderText;
 import io.outboxcdc.operations.verify.PublishedIds;
 
 import java.sql.Connection;
@@ -41,8 +42,13 @@ final class PublishedIdTable {
         createIfAbsent(connection);
         List<String> topics = publishedIds.since(since, batch -> {
             // PostgreSQL text cannot hold NUL, so no row has such an id.
-            List<Map.Entry<String, Boolean>> ids =
-                    batch.stream().filter(id -> id.getKey().indexOf(0) < 0).toList();
+            List<Map.Entry<String, Boolean>> ids = batch.stream()
+                    .flatMap(record -> HeaderText.of(record.headers(), HeaderText.ID).stream()
+                            .map(id -> Map.entry(
+                                    id,
+                                    !publishedIds.eventTopics().deadLetters().contains(record.topic()))))
+                    .filter(id -> id.getKey().indexOf(0) < 0)
+                    .toList();
             Sql.execute(
                     connection,
                     "INSERT INTO pg_temp.arrived SELECT * FROM unnest(?::text[], ?::boolean[])",

@@ -4,7 +4,7 @@ import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.topic.EventTopics;
-import io.outboxcdc.operations.topic.HeaderText;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -24,22 +24,15 @@ public record PublishedIds(Properties client, EventTopics eventTopics, ProgressL
     private static final Duration OPEN_TRANSACTIONS = Duration.ofSeconds(75);
 
     /**
-     * Passes on the ids since a time, possibly with earlier ones and duplicates. Returns the event topics that were read.
+     * Passes on the records, without keys and values, since a time, possibly with earlier ones and duplicates. Returns the event topics that were read.
      *
      * @throws CannotVerifyException if Kafka cannot be read, or a producer's transaction does not end
      */
-    public List<String> since(Instant since, TopicScanner.Batches<Map.Entry<String, Boolean>> idAndDelivered)
+    public List<String> since(Instant since, TopicScanner.Batches<ConsumerRecord<byte[], byte[]>> batches)
             throws SQLException, InterruptedException {
         try (PipelineTopics topics = new PipelineTopics(client, eventTopics, false)) {
             awaitTransactions(topics);
-            topics.read(
-                    Optional.of(since.minus(Retention.CLOCK_SKEW)),
-                    progress,
-                    batch -> idAndDelivered.accept(batch.stream()
-                            .flatMap(record -> HeaderText.of(record.headers(), HeaderText.ID).stream()
-                                    .map(id -> Map.entry(
-                                            id, !eventTopics.deadLetters().contains(record.topic()))))
-                            .toList()));
+            topics.read(Optional.of(since.minus(Retention.CLOCK_SKEW)), progress, batches);
             return topics.names().stream()
                     .filter(name -> !eventTopics.deadLetters().contains(name))
                     .sorted()
