@@ -41,7 +41,7 @@ class OffsetReviewTest {
                 .isEqualTo(Optional.ofNullable(problem).stream().toList());
     }
 
-    /** What would break: a typo in the slot's name is told as a loss, and somebody makes a slot anew that is well. */
+    /** A mistyped slot name must not be reported as a loss, or the operator recreates a healthy slot. */
     @Test
     void theOffsetOfAConnectorThatReadsAnotherSlotSaysNothingOfThisOne() {
         assertThat(problems("outbxo", context(null, "0/20", "0/30"))).isEmpty();

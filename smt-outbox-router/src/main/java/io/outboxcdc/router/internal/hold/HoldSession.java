@@ -27,7 +27,7 @@ final class HoldSession implements AutoCloseable {
             SELECT set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false), set_config('jit', 'off', false),
                 set_config('plan_cache_mode', 'force_custom_plan', false), set_config('search_path', 'pg_catalog, pg_temp', false),
                 set_config('default_transaction_isolation', 'read committed', false), set_config('synchronous_commit', 'on', false),
-                set_config('idle_in_transaction_session_timeout', '30s', false)""";
+                set_config('idle_in_transaction_session_timeout', '30s', false), set_config('default_transaction_read_only', 'off', false)""";
 
     @FunctionalInterface
     interface Work<T> {
