@@ -73,6 +73,7 @@ class StrictOrderIT extends OperatedPipeline {
         awaitEvents("order", first, corrected, third);
         run(0, "deadletters discard --yes " + discarded + NAMED);
         awaitEvents("order", first, corrected, third, fifth);
+        awaitWaiting(0);
         run(0, "verify --aggregate-type=order" + NAMED);
     }
 

@@ -30,8 +30,6 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Map;
@@ -43,8 +41,6 @@ import java.util.Optional;
  * with the cause where Debezium's task would skip events or stall. Only Kafka Connect creates and calls it.
  */
 public final class OutboxConnectorTask extends PostgresConnectorTask {
-
-    private static final Logger LOG = LoggerFactory.getLogger(OutboxConnectorTask.class);
 
     private final ContinuityGuard continuity = new ContinuityGuard();
     private final TaskGate gate = new TaskGate();
@@ -182,7 +178,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     @Override
     public void commit() {
         if (exactlyOnce) {
-            committed.transactionCommitted().ifPresent(this::offsetCommitted);
+            committed.transactionCommitted().ifPresent(gate::committed);
         }
         if (commits.shouldForward()) {
             confirmer.ifPresent(SlotConfirmer::request);
@@ -195,22 +191,12 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         confirmer.ifPresent(SlotConfirmer::finish);
     }
 
-    /**
-     * Receives the offsets that Kafka has committed, and must not block. With exactly-once, that is each one, on the task's thread.
-     * Otherwise it is the latest, on another thread, possibly repeated or from an earlier stream.
-     */
-    private void offsetCommitted(Map<String, ?> offset) {
-        LOG.trace("Kafka has committed the offset at LSN {}", offset.get("lsn"));
-    }
-
     private Map<String, ?> committedOffset() {
         if (exactlyOnce) {
             return committed.latest();
         }
         Map<String, ?> stored = storedOffset();
-        if (!stored.isEmpty()) {
-            offsetCommitted(stored);
-        }
+        gate.committed(stored);
         return stored;
     }
 

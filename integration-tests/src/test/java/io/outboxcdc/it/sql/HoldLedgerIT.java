@@ -140,6 +140,28 @@ class HoldLedgerIT extends EachPostgresVersion {
     }
 
     @Test
+    void theConnectorDoesNotOvertakeWhatTheRelayHolds() throws Exception {
+        try (SimulatedWorker worker = holding()) {
+            database.run("UPDATE outbox_held SET slot_name = ''");
+
+            assertThatThrownBy(worker::restart).hasMessageStartingWith("HOLDS_REMAIN:");
+        }
+    }
+
+    @Test
+    void aLetterProtectsItsRowFromRetentionBeforeItIsSent() throws Exception {
+        try (SimulatedWorker worker = new SimulatedWorker(database, "outbox", true)) {
+            worker.config.remove("transforms.r.on.invalid.event");
+            worker.wal.addAll(List.of(new Row("large", "order", "a", "x".repeat(2_000_000)), valid(2)));
+            worker.restart();
+
+            worker.deliver();
+
+            assertThat(database.query("SELECT event_id FROM outbox_kept_row")).containsExactly("large");
+        }
+    }
+
+    @Test
     void aSupersededTaskCannotChangeTheHolds() throws Exception {
         try (SimulatedWorker worker = holding()) {
             database.run("UPDATE outbox_hold_reader SET first_step = first_step + 1");

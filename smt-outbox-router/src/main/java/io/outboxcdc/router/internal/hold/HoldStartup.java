@@ -59,12 +59,17 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
     static Optional<Result> run(
             StreamSettings settings, boolean holding, ContinuityGuard.Start start, Optional<HoldPosition> sent)
             throws SQLException {
+        String base = settings.slot().replaceFirst("_[0-9]+_of_[0-9]+$", "");
         List<OutboxObjects> found;
         try (Session catalog = Session.plain(settings)) {
             found = OutboxObjects.withHolds(catalog, settings);
+            if (!found.isEmpty() && hasEntry(catalog, found.get(0), "slot_name = ?", "")) {
+                throw new ConnectException(
+                        "HOLDS_REMAIN: The polling relay holds aggregates of this outbox. Run it until they are released, then restart the task.");
+            }
             if (!holding
                     && HoldPosition.of(start.stored()).isEmpty()
-                    && (found.isEmpty() || isUnused(catalog, found.get(0), settings))) {
+                    && (found.isEmpty() || !hasEntry(catalog, found.get(0), "starts_with(slot_name, ?)", base))) {
                 return Optional.empty();
             }
         }
@@ -89,12 +94,10 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
         }
     }
 
-    private static boolean isUnused(Session catalog, OutboxObjects tables, StreamSettings settings)
+    private static boolean hasEntry(Session catalog, OutboxObjects tables, String condition, String slot)
             throws SQLException {
-        return catalog.list(
-                        "SELECT FROM " + tables.related("held") + " WHERE starts_with(slot_name, ?) LIMIT 1",
-                        row -> true,
-                        settings.slot().replaceFirst("_[0-9]+_of_[0-9]+$", ""))
+        return !catalog.list(
+                        "SELECT FROM " + tables.related("held") + " WHERE " + condition + " LIMIT 1", row -> true, slot)
                 .isEmpty();
     }
 

@@ -123,9 +123,11 @@ final class KeptRows {
     private Session connected() throws SQLException {
         if (session == null) {
             session = Session.plain(settings);
-            // Delivery must not wait for a synchronous standby, or for writers that were made read-only before an upgrade.
+            // Delivery must not wait for a synchronous standby, or for writers that were made read-only before an
+            // upgrade.
             session.one(
-                    "SELECT set_config('synchronous_commit', 'local', false), set_config('lock_timeout', '0', false)," + " set_config('default_transaction_read_only', 'off', false)",
+                    "SELECT set_config('synchronous_commit', 'local', false), set_config('lock_timeout', '0', false),"
+                            + " set_config('default_transaction_read_only', 'off', false)",
                     row -> true);
             outboxes = OutboxObjects.withKeptRows(session, settings);
         }
