@@ -320,6 +320,15 @@ groups:
         annotations:
           summary: Dead letters are unresolved (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdeadlettersunresolved
+      - alert: OutboxAggregatesHeld
+        expr: '(outbox_slot_held_aggregates > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxAggregatesHeld", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        for: 300s
+        keep_firing_for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: Aggregates wait for a dead letter (database {{ $labels.database }}, slot {{ $labels.slot }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxaggregatesheld
       - alert: OutboxInboxParked
         expr: '(outbox_slot_inbox_parked_messages > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxInboxParked", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
         keep_firing_for: 60s

@@ -113,11 +113,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         try {
             start = continuity.start(
                     settings, postgres, snapshotter, () -> committed.loaded(storedOffset()), offsetLabels);
-            gate.start(
-                    StreamSettings.of(settings, postgres),
-                    settings.asMap(),
-                    start,
-                    guard.filter(DeliveryGuard::isTransactional).isPresent());
+            gate.start(StreamSettings.of(settings, postgres), settings.asMap(), start, exactlyOnce);
         } catch (RetriableException e) {
             throw errors.classify(e);
         }

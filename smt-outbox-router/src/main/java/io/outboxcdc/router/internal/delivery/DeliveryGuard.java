@@ -30,7 +30,6 @@ public final class DeliveryGuard {
     private static final int ADMIN_TIMEOUT_MILLIS = 10_000;
 
     private final PendingWrites pending = new PendingWrites();
-    private final boolean transactional;
     private final Admin admin;
     private final TopicCatalog catalog;
     private final GuardedProducer producer;
@@ -44,7 +43,6 @@ public final class DeliveryGuard {
         settings.put(AdminClientConfig.CLIENT_ID_CONFIG, name);
         settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, ADMIN_TIMEOUT_MILLIS);
         settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, ADMIN_TIMEOUT_MILLIS);
-        transactional = offsetsTopic.isPresent();
         admin = Admin.create(settings);
         catalog = new KafkaTopicCatalog(admin);
         BatchLimit batchLimit = new BatchLimit(config.getInt(ProducerConfig.BATCH_SIZE_CONFIG), catalog);
@@ -98,11 +96,6 @@ public final class DeliveryGuard {
     /** The entry that tells tools, in every offset, whether the task that wrote it had the guard. */
     public static Map<String, Object> offsetLabel(boolean installed) {
         return Map.of("delivery_guard", installed);
-    }
-
-    /** Whether the task runs with exactly-once. */
-    public boolean isTransactional() {
-        return transactional;
     }
 
     /** Throws if a write has stalled or a conversion has failed, and lets the router on this thread see the cluster's topics. */
