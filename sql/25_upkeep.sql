@@ -7,13 +7,15 @@
 --
 --   outbox_upkeep          one row of settings; change them with UPDATE at any time
 --   outbox_retention_mark  the transaction id up to which all slots have confirmed
+--   outbox_kept_row        events with an unresolved dead letter, whose rows stay; outbox_keep_rows adds them
+--   outbox_large_row       expired rows that a dead letter could omit; they stay until Kafka was checked for one
 --   outbox_look_at_slots   marks slots that skipped events as having a replay pending
 --   outbox_keep_events     marks one slot in the same way, for gaps that the connector or the slot monitor detects
 --   outbox_slots_behind    explains why the slots have not confirmed a position; NULL if they have
 --   outbox_delete_old      deletes one batch of old rows from a plain outbox
 --
 -- The functions run with the owner's privileges. Only members of outbox_owner can call them, except that
--- outbox_cdc and outbox_monitor can call outbox_keep_events.
+-- outbox_cdc and outbox_monitor can call outbox_keep_events and outbox_keep_rows.
 --
 -- Settings: outbox.partition_by, as in 20_outbox.sql.
 
@@ -36,6 +38,9 @@ BEGIN
     IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_upkeep'::regclass AND attname = 'audit_rows') THEN
         ALTER TABLE public.outbox_upkeep ADD COLUMN audit_rows int NOT NULL DEFAULT 2000 CHECK (audit_rows >= 1);
     END IF;
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_upkeep'::regclass AND attname = 'large_row_bytes') THEN
+        ALTER TABLE public.outbox_upkeep ADD COLUMN large_row_bytes int DEFAULT 900000 CHECK (large_row_bytes >= 0);
+    END IF;
 END
 $upgrade$;
 
@@ -49,6 +54,21 @@ CREATE TABLE IF NOT EXISTS public.outbox_retention_mark (
 CREATE TABLE IF NOT EXISTS public.outbox_kept_row (
     event_id text        PRIMARY KEY,
     kept_at  timestamptz NOT NULL DEFAULT clock_timestamp()
+);
+
+-- Unlogged, so that a crash or a failover, which can lose rows of outbox_kept_row, makes maintenance check again.
+CREATE UNLOGGED TABLE IF NOT EXISTS public.outbox_large_row (
+    event_id    text,
+    row_xmin    text,
+    changed_at  timestamptz NOT NULL DEFAULT clock_timestamp(),
+    checked_for text[]      NOT NULL DEFAULT '{}', -- slot names, without a shard's suffix
+    PRIMARY KEY (event_id, row_xmin)
+);
+CREATE UNLOGGED TABLE IF NOT EXISTS public.outbox_letter_scan (
+    topic_id         text,
+    record_partition int,
+    next_offset      bigint NOT NULL,
+    PRIMARY KEY (topic_id, record_partition)
 );
 
 INSERT INTO public.outbox_upkeep (partition_by)
@@ -71,6 +91,9 @@ COMMENT ON COLUMN public.outbox_upkeep.lock_timeout_ms IS
 COMMENT ON COLUMN public.outbox_upkeep.batch_rows IS 'How many rows of a plain outbox one transaction deletes.';
 COMMENT ON COLUMN public.outbox_upkeep.audit_rows IS
     'How many records of dropped partitions, and of slot operations, are kept once they are older than the retention.';
+COMMENT ON COLUMN public.outbox_upkeep.large_row_bytes IS
+    'Rows that are larger as JSON stay until the dead-letter topic was checked. NULL: size keeps no row.';
+COMMENT ON TABLE public.outbox_letter_scan IS 'How far dead letters were read into outbox_kept_row.';
 COMMENT ON TABLE public.outbox_kept_row IS 'Events with an unresolved dead letter. Retention keeps their rows.';
 COMMENT ON TABLE public.outbox_retention_mark IS
     'All slots have confirmed every transaction with an id below confirmed_before; once they have confirmed '
@@ -181,6 +204,51 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $rows$
     ON CONFLICT (event_id) DO UPDATE SET kept_at = excluded.kept_at
 $rows$;
 
+-- A query for the event_id of each row that must stay. It is text because two of the tables are optional.
+CREATE OR REPLACE FUNCTION public.outbox_kept_query() RETURNS text
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $query$
+    SELECT concat($$SELECT event_id FROM public.outbox_kept_row
+            UNION ALL SELECT event_id FROM public.outbox_large_row
+            WHERE (SELECT large_row_bytes FROM public.outbox_upkeep) IS NOT NULL
+              AND NOT checked_for @> ARRAY(SELECT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+\Z', '') FROM public.outbox_slot)$$,
+        (SELECT $$ AND event_id NOT IN (SELECT event_id FROM public.outbox_dead_letter WHERE state = 'discarded')$$
+         FROM pg_attribute WHERE attrelid = to_regclass('public.outbox_dead_letter') AND attname = 'letter_fingerprint'),
+        CASE WHEN to_regclass('public.outbox_held') IS NOT NULL THEN ' UNION ALL SELECT event_id FROM public.outbox_held' END)
+$query$;
+
+CREATE OR REPLACE FUNCTION public.outbox_kept_reason() RETURNS text
+LANGUAGE sql IMMUTABLE AS $reason$
+    SELECT 'expired rows wait for dead letters to be resolved (outbox_kept_row), or are too large for a letter '
+        'and wait for outboxctl maintain with access to Connect and Kafka (outbox_large_row)'
+$reason$;
+
+-- Not every publisher records its letters, so a row that a letter could omit is presumed to have one. The slots must have
+-- confirmed the rows, so that any later check of Kafka finds that letter. places: the rows to measure; NULL for all.
+CREATE OR REPLACE FUNCTION public.outbox_note_large_rows(source regclass, places tid[]) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $large$
+DECLARE
+    large constant int := (SELECT large_row_bytes FROM public.outbox_upkeep);
+BEGIN
+    -- No compression fits that much into a row, so an empty TOAST table saves the scan.
+    IF large IS NULL OR large > 600000 AND (SELECT pg_relation_size(reltoastrelid) = 0 FROM pg_class WHERE oid = source) THEN
+        RETURN;
+    END IF;
+    -- Escaping takes up to six bytes for one. Only compressed or long values are worth rendering.
+    EXECUTE format('INSERT INTO public.outbox_large_row (event_id, row_xmin)
+        SELECT id::text, xmin::text FROM %s AS event WHERE ($2 IS NULL OR ctid = ANY ($2)) AND CASE
+            WHEN coalesce(pg_column_compression(payload), pg_column_compression(headers)) IS NULL
+                AND pg_column_size(event.*) < $1 / 8 THEN false
+            WHEN EXISTS (SELECT FROM public.outbox_large_row l
+                WHERE l.event_id = event.id::text AND l.row_xmin = event.xmin::text) THEN false
+            WHEN pg_column_size(event.*) > $1 THEN true
+            WHEN pg_typeof(payload) = ''bytea''::regtype -- hexadecimal here, Base64 in a letter
+                THEN octet_length(concat(aggregate_id, headers)) + octet_length(concat(payload)) / 3 * 2 > $1
+            WHEN octet_length(payload::text) > $1 THEN true
+            ELSE octet_length(to_json(concat(aggregate_id, headers, payload))::text) > $1 END
+        ON CONFLICT DO NOTHING', source) USING large, places;
+END
+$large$;
+
 CREATE OR REPLACE FUNCTION public.outbox_slots_behind(wanted pg_lsn) RETURNS text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
     SELECT coalesce(
@@ -210,11 +278,16 @@ $behind$;
 --
 -- Locks: ROW EXCLUSIVE on the table, as any DELETE; rows that somebody else has locked are left for the next batch.
 CREATE OR REPLACE FUNCTION public.outbox_delete_old(OUT deleted bigint, OUT kept_because text)
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $delete$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET jit = off AS $delete$
 DECLARE
     settings public.outbox_upkeep;
     mark public.outbox_retention_mark;
     my_xid bigint;
+    -- OFFSET keeps this an index lookup per row, however many ids are kept.
+    not_kept constant text := format('NOT EXISTS (SELECT FROM (%s) AS kept WHERE kept.event_id = event.id::text OFFSET 0)',
+        public.outbox_kept_query());
+    batch tid[];
+    unconfirmed boolean;
 BEGIN
     deleted := 0;
     PERFORM public.outbox_upkeep_begins();
@@ -251,30 +324,34 @@ BEGIN
 
     -- An id far ahead belongs to a row that is older than two thousand million transactions; one that is a little ahead was
     -- given out after that of this transaction, and its row has hardly been read.
-    DELETE FROM public.outbox WHERE ctid = ANY (ARRAY(
-        SELECT ctid FROM public.outbox
-        WHERE created_at < now() - settings.retention
-          AND (age(xmin) < -1000000000 OR my_xid - age(xmin) < mark.confirmed_before)
-        ORDER BY created_at
-        LIMIT settings.batch_rows
-        FOR UPDATE SKIP LOCKED));
+    EXECUTE format('SELECT ARRAY(SELECT ctid FROM public.outbox AS event
+        WHERE created_at < $1 AND (age(xmin) < -1000000000 OR $2 - age(xmin) < $3) AND %s
+        ORDER BY created_at LIMIT $4 FOR UPDATE SKIP LOCKED)', not_kept)
+    INTO batch USING now() - settings.retention, my_xid, mark.confirmed_before, settings.batch_rows;
+    PERFORM public.outbox_note_large_rows('public.outbox', batch);
+    EXECUTE 'DELETE FROM public.outbox AS event WHERE ctid = ANY ($1) AND ' || not_kept USING batch;
     GET DIAGNOSTICS deleted = ROW_COUNT;
     IF deleted = 0 AND EXISTS (SELECT FROM public.outbox WHERE created_at < now() - settings.retention) THEN
-        kept_because := coalesce(public.outbox_slots_behind(mark.pending_lsn),
-            'the expired rows were written after the last slot check');
+        EXECUTE format('SELECT true FROM public.outbox AS event WHERE created_at < $1 AND %s ORDER BY created_at LIMIT 1', not_kept)
+        INTO unconfirmed USING now() - settings.retention;
+        kept_because := CASE WHEN unconfirmed AND batch = '{}'
+            THEN coalesce(public.outbox_slots_behind(mark.pending_lsn), 'the expired rows were written after the last slot check')
+            ELSE public.outbox_kept_reason() END;
     END IF;
 END
 $delete$;
 
-CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark', 'public.outbox_kept_row'], ARRAY[
-    'public.outbox_keep_rows(text[])',
+CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark', 'public.outbox_kept_row',
+    'public.outbox_large_row', 'public.outbox_letter_scan'], ARRAY['public.outbox_keep_rows(text[])',
+    'public.outbox_kept_query()', 'public.outbox_kept_reason()', 'public.outbox_note_large_rows(regclass, tid[])',
     'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
     'public.outbox_slots_behind(pg_lsn)', 'public.outbox_delete_old()', 'public.outbox_keep_events(name, pg_lsn, pg_lsn)']);
 
 REVOKE ALL ON FUNCTION public.outbox_upkeep_begins(), public.outbox_look_at_slots(), public.outbox_slots_behind(pg_lsn),
     public.outbox_try_read(text), public.outbox_delete_old(), public.outbox_keep_events(name, pg_lsn, pg_lsn) FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO outbox_cdc, outbox_monitor;
-REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]), public.outbox_kept_query(), public.outbox_kept_reason(),
+    public.outbox_note_large_rows(regclass, tid[]) FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;
 GRANT SELECT ON public.outbox_upkeep, public.outbox_kept_row TO outbox_monitor;
 

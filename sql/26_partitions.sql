@@ -6,7 +6,8 @@
 --            each ATTACH would scan it under an exclusive lock, and it prevents a concurrent detach
 --   closed   when it has expired: a constraint rejects new rows from every transaction
 --   sealed   detached, with the current WAL insert position recorded; all its events precede that position
---   dropped  when every slot in outbox_slot exists, is not lost, and has confirmed past the position
+--   dropped  when every slot in outbox_slot exists, is not lost, and has confirmed past the position. If dead letters
+--            or held events need some of its rows, it is reduced to those, and dropped once they are released
 --
 -- Closing comes first because a REPEATABLE READ transaction can still write to a partition during a concurrent detach,
 -- and that row would not be published.
@@ -191,6 +192,40 @@ BEGIN
 END
 $detach$;
 
+-- Reduces a sealed and confirmed partition to the rows that must stay, and returns whether there are any. Copying them
+-- frees the space at once. The copy has two more columns, by which a replay knows the original commit order.
+CREATE OR REPLACE FUNCTION public.outbox_reduce_partition(sealed name) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $reduce$
+DECLARE
+    source constant regclass := format('public.%I', sealed)::regclass;
+    kept constant text := format('EXISTS (SELECT FROM (%s) AS kept WHERE event.id = CASE
+        WHEN kept.event_id ~ ''^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'' THEN kept.event_id::uuid END)', public.outbox_kept_query());
+    needed boolean;
+BEGIN
+    PERFORM public.outbox_note_large_rows(source, NULL);
+    EXECUTE format('SELECT count(*) > 0 FROM %s AS event WHERE %s', source, kept) INTO needed;
+    -- A publication of all tables, or of a schema, would publish the copy.
+    IF NOT needed OR EXISTS (SELECT FROM pg_publication_tables WHERE (schemaname, tablename) = ('public', 'outbox_partition')) THEN
+        RETURN needed;
+    END IF;
+    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = source AND attname = 'original_xmin') THEN
+        EXECUTE format('DELETE FROM %s AS event WHERE NOT %s', source, kept);
+        RETURN true;
+    END IF;
+    EXECUTE format('LOCK TABLE %s', source);
+    -- A row that is older than its table comes from a dump, and has lost its commit time.
+    EXECUTE format('CREATE TABLE public.outbox_reduced_copy AS
+        SELECT *, xmin AS original_xmin, CASE WHEN NOT current_setting(''track_commit_timestamp'')::boolean THEN NULL
+            WHEN created_at < (SELECT pg_xact_commit_timestamp(xmin) FROM pg_attribute WHERE attrelid = %s AND attnum = -1) THEN NULL
+            ELSE pg_xact_commit_timestamp(xmin) END AS original_commit
+        FROM %s AS event WHERE %s ORDER BY created_at, cmin::text::bigint, ctid', source::oid, source, kept);
+    EXECUTE format('DROP TABLE %s', source);
+    EXECUTE format('ALTER TABLE public.outbox_reduced_copy RENAME TO %I', sealed);
+    PERFORM public.outbox_note_large_rows(format('public.%I', sealed)::regclass, NULL);
+    RETURN true;
+END
+$reduce$;
+
 -- Locks: ACCESS EXCLUSIVE on the sealed partition, which is no part of the outbox any more.
 CREATE OR REPLACE FUNCTION public.outbox_drop_partitions()
 RETURNS TABLE (sealed name, dropped boolean, reason text)
@@ -221,8 +256,12 @@ BEGIN
         END;
         IF reason IS NULL THEN
             BEGIN
-                EXECUTE format('DROP TABLE IF EXISTS public.%I', sealed);
-                dropped := true;
+                IF due.oid IS NOT NULL AND public.outbox_reduce_partition(sealed) THEN
+                    reason := public.outbox_kept_reason();
+                ELSE
+                    EXECUTE format('DROP TABLE IF EXISTS public.%I', sealed);
+                    dropped := true;
+                END IF;
             EXCEPTION WHEN lock_not_available OR dependent_objects_still_exist THEN
                 reason := SQLERRM;
             END;
@@ -240,6 +279,8 @@ BEGIN
     END LOOP;
 
     -- Bound the audit tables here, because every maintenance run ends with this function.
+    -- A large row that still exists is noted again before it is removed.
+    DELETE FROM public.outbox_large_row WHERE changed_at < now() - interval '30 days' AND checked_for <> '{}';
     DELETE FROM public.outbox_partition p USING public.outbox_upkeep u
     WHERE p.dropped_at < now() - u.retention AND p.range_to < (
         SELECT range_to FROM public.outbox_partition WHERE dropped_at IS NOT NULL
@@ -259,11 +300,11 @@ $kept$;
 
 CALL public.outbox_adopt(ARRAY['public.outbox_partition'], ARRAY[
     'public.outbox_make_partitions(text)', 'public.outbox_close_partition()', 'public.outbox_detach_partition(name)',
-    'public.outbox_drop_partitions()', 'public.outbox_note_kept(name, text)']);
+    'public.outbox_drop_partitions()', 'public.outbox_note_kept(name, text)', 'public.outbox_reduce_partition(name)']);
 
 REVOKE ALL ON FUNCTION public.outbox_make_partitions(text), public.outbox_close_partition(),
-    public.outbox_detach_partition(name), public.outbox_drop_partitions(), public.outbox_note_kept(name, text)
-    FROM PUBLIC;
+    public.outbox_detach_partition(name), public.outbox_drop_partitions(), public.outbox_note_kept(name, text),
+    public.outbox_reduce_partition(name) FROM PUBLIC;
 GRANT SELECT ON public.outbox_partition TO outbox_monitor;
 
 -- The first ones, so that the outbox can be written to.

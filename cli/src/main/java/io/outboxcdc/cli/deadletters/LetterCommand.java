@@ -15,6 +15,7 @@ import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.redrive.Corrections;
 import io.outboxcdc.operations.redrive.LetterSource;
 import io.outboxcdc.operations.redrive.StagedLetters;
+import io.outboxcdc.operations.replay.Arrivals;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.topic.EventTopics;
@@ -29,6 +30,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 
@@ -95,6 +97,11 @@ abstract class LetterCommand implements Callable<Integer> {
         } catch (SQLException e) {
             throw new OperationException(address, e, "Use a member of the role that owns the outbox.");
         }
+    }
+
+    Arrivals arrivals(LetterSource source) {
+        return new Arrivals(
+                source.connection(), source.outbox(), source.topics(), Optional.of(kafka.client()), output::say);
     }
 
     /** Prints the selection, and returns its size. */

@@ -1,18 +1,23 @@
 package io.outboxcdc.cli.deadletters;
 
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.console.Confirmation;
+import io.outboxcdc.cli.report.DeliveryReport;
 import io.outboxcdc.operations.redrive.Corrections;
 import io.outboxcdc.operations.redrive.LetterSource;
 import io.outboxcdc.operations.redrive.Redrive;
 import io.outboxcdc.operations.redrive.RedriveOptions;
 import io.outboxcdc.operations.redrive.RedriveOutcome;
 import io.outboxcdc.operations.redrive.RedrivePlan;
+import io.outboxcdc.operations.replay.Arrivals;
+import io.outboxcdc.operations.replay.OtherSlots;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,6 +77,13 @@ final class RedriveCommand extends LetterCommand {
             description = "Replication slot (default: the connector's, or outbox).")
     private @Nullable String slot;
 
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            defaultValue = "30s",
+            description = "How long to wait for delivery (default: ${DEFAULT-VALUE}).")
+    private Duration wait = Duration.ZERO;
+
     @Override
     void validate() {
         selection.validate(true);
@@ -85,7 +97,16 @@ final class RedriveCommand extends LetterCommand {
         if (report(source, redrive.select(selection::matches)) == 0) {
             return output.finish("nothing-to-do", 0);
         }
-        RedrivePlan plan = redrive.plan(Optional.ofNullable(slot));
+        try (Arrivals arrivals = arrivals(source)) {
+            return redrive(source, redrive, arrivals);
+        }
+    }
+
+    private int redrive(LetterSource source, Redrive redrive, Arrivals arrivals)
+            throws SQLException, InterruptedException {
+        List<String> slots =
+                List.of(slot == null ? Shard.of(source.outbox().slot()).base() : slot);
+        RedrivePlan plan = redrive.plan(slots);
         long planned = plan.count(RedriveOutcome.REDRIVE);
         long delivered = plan.count(RedriveOutcome.DELIVERED);
         output.put("planned", planned);
@@ -95,17 +116,25 @@ final class RedriveCommand extends LetterCommand {
             output.say("Already in their topic, and only to be marked as resolved: " + delivered);
         }
         boolean blocked = reportBlocked(plan);
+        DeliveryReport report = new DeliveryReport(output);
+        if (planned > 0) {
+            Optional<List<String>> compacted = arrivals.watch(Redrive.TYPES);
+            if (outOfOrder) {
+                report.compaction(compacted);
+            }
+            report.otherSlots(OtherSlots.read(source.connection(), source.tables(), slots), false);
+        }
         if (confirmation.isDryRun()) {
             output.say("Dry run: nothing was changed.");
             return output.finish("dry-run", blocked ? 3 : 0);
         }
         if (planned + delivered > 0) {
             confirmation.require();
+            arrivals.start();
             long redriven = redrive.apply(plan, output::say);
             output.put("redriven", redriven);
             if (redriven > 0) {
-                output.say(
-                        "Confirm delivery with outboxctl verify. A row that is still invalid becomes a new dead letter.");
+                report.arrived(redriven, arrivals.awaitAll(Redrive.IDS, record -> true, slots, wait));
             }
             if (redriven < planned) {
                 blocked = reportBlocked(redrive.outcomes());

@@ -1,15 +1,23 @@
 package io.outboxcdc.cli.maintain;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.deadletter.KeptRows;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.sql.TableName;
+import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,6 +28,8 @@ import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
@@ -28,7 +38,7 @@ import java.util.concurrent.Callable;
         name = "maintain",
         description = {
             "Creates upcoming partitions and deletes expired events that every slot has confirmed. Run it every minute.",
-            "Prints each change, and the reason for anything that was kept."
+            "Prints each change, and the reason for anything that was kept. With access to Kafka, it first reads the dead letters, whose rows it keeps."
         })
 public final class MaintainCommand implements Callable<Integer> {
 
@@ -42,6 +52,12 @@ public final class MaintainCommand implements Callable<Integer> {
 
     @Mixin
     private DatabaseArgument database = new DatabaseArgument();
+
+    @Mixin
+    private KafkaArguments kafka = new KafkaArguments();
+
+    @Mixin
+    private PipelineArguments pipeline = new PipelineArguments();
 
     @Option(
             names = "--table",
@@ -58,6 +74,9 @@ public final class MaintainCommand implements Callable<Integer> {
         TableName table = table();
         DatabaseAddress address = database.address();
         try (Connection connection = address.connect()) {
+            if (kafka.areGiven()) {
+                readLetters(connection, new TableId(table.schema(), table.table()));
+            }
             round(connection, address, table).forEach(out::println);
         } catch (SQLException e) {
             throw new CommandFailure(
@@ -65,6 +84,32 @@ public final class MaintainCommand implements Callable<Integer> {
         }
         out.flush();
         return 0;
+    }
+
+    /** An outage must not stop maintenance, because writers need its partitions. */
+    private void readLetters(Connection connection, TableId outbox) throws SQLException {
+        Properties client = kafka.client();
+        try {
+            Optional<Pipeline> connector = pipeline.read();
+            Optional<KeptRows> kept = KeptRows.of(connection, outbox, connector);
+            if (kept.isPresent()) {
+                kept.get()
+                        .update(
+                                client,
+                                connector
+                                        .map(EventTopics::of)
+                                        .orElseGet(EventTopics::shipped)
+                                        .deadLetters(),
+                                connector);
+            }
+        } catch (KafkaException | OperationException e) {
+            command.commandLine()
+                    .getErr()
+                    .println("warning: cannot read the dead letters, so large expired rows are kept. "
+                            + (e instanceof KafkaException cause
+                                    ? KafkaClients.failure(client, cause)
+                                    : e.getMessage()));
+        }
     }
 
     private TableName table() {

@@ -3,15 +3,21 @@ package io.outboxcdc.cli.replay;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.cli.report.DeliveryReport;
+import io.outboxcdc.operations.replay.Arrivals;
+import io.outboxcdc.operations.replay.OtherSlots;
 import io.outboxcdc.operations.replay.Replay;
 import io.outboxcdc.operations.replay.ReplayMarker;
 import io.outboxcdc.operations.replay.ReplayPlan;
+import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -22,6 +28,10 @@ import picocli.CommandLine.Spec;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 
 /** Publishes selected events a second time. */
@@ -53,6 +63,9 @@ public final class ReplayCommand implements Callable<Integer> {
     private OutboxArguments pipeline = new OutboxArguments();
 
     @Mixin
+    private KafkaArguments kafka = new KafkaArguments();
+
+    @Mixin
     private Confirmation confirmation = new Confirmation();
 
     @Mixin
@@ -72,6 +85,13 @@ public final class ReplayCommand implements Callable<Integer> {
                     "Value of the header (default: derived from the selection). Events last replayed under this name are skipped.")
     private @Nullable String name;
 
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            defaultValue = "30s",
+            description = "How long to wait for delivery (default: ${DEFAULT-VALUE}).")
+    private Duration wait = Duration.ZERO;
+
     @Spec
     private CommandSpec command = CommandSpec.create();
 
@@ -84,37 +104,54 @@ public final class ReplayCommand implements Callable<Integer> {
         ReplayMarker marker = new ReplayMarker(name == null ? selection.fingerprint() : name);
         DatabaseAddress address = database.address();
         OutboxTables outbox = pipeline.read();
-        try (Connection connection = address.connect()) {
-            Replay replay = new Replay(connection, outbox.selected(connection), marker);
-            ReplayPlan plan = replay.plan(selection.selection(), rate, pipeline.slots(outbox));
-            long planned = plan.events();
-            output.put("name", marker.name());
-            output.put("planned", planned);
-            output.put("replayed", 0);
-            if (planned == 0) {
-                output.say("Nothing to replay: no row matches, or all were already replayed as " + marker.name()
-                        + ". To repeat a replay, pass a new --name.");
-                return output.finish("nothing-to-do", 0);
-            }
-            output.say("%s events to replay with header %s: %s, at up to %s per second."
-                    .formatted(planned, HeaderText.REPLAY, marker.name(), rate));
-            if (confirmation.isDryRun()) {
-                output.say("Dry run: nothing was changed.");
-                return output.finish("dry-run", 0);
-            }
-            confirmation.require();
-            return report(replay.apply(plan, output::say), planned);
+        Optional<Properties> client = kafka.areGiven() ? Optional.of(kafka.client()) : Optional.empty();
+        EventTopics topics =
+                client.flatMap(given -> outbox.connector()).map(EventTopics::of).orElseGet(EventTopics::shipped);
+        try (Connection connection = address.connect();
+                Arrivals arrivals = new Arrivals(connection, outbox, topics, client, output::say)) {
+            return run(new Replay(connection, outbox, outbox.selected(connection), marker), arrivals);
         } catch (SQLException e) {
             throw new CommandFailure("Replay failed in " + address + ": " + SqlErrors.firstLine(e), e);
         }
     }
 
-    private int report(long replayed, long planned) {
+    private int run(Replay replay, Arrivals arrivals) throws SQLException, InterruptedException {
+        List<String> slots = pipeline.slots(replay.outbox());
+        ReplayPlan plan = replay.plan(selection.selection(), rate, slots, arrivals);
+        long planned = plan.events();
+        output.put("name", replay.marker().name());
+        output.put("planned", planned);
+        output.put("replayed", 0);
+        output.put("skipped", Skipped.counts(plan.skipped()));
+        plan.skipped().forEach(group -> output.say(group.message()));
+        if (planned == 0) {
+            output.say(plan.skipped().isEmpty() ? "Nothing to replay: no row matches." : "Nothing to replay.");
+            return finish("nothing-to-do", plan);
+        }
+        output.say("%s events to replay with header %s: %s, at up to %s per second."
+                .formatted(planned, HeaderText.REPLAY, replay.marker().name(), rate));
+        DeliveryReport report = new DeliveryReport(output);
+        report.compaction(arrivals.watch(Replay.TYPES));
+        report.otherSlots(OtherSlots.read(replay.connection(), replay.tables(), slots), true);
+        if (confirmation.isDryRun()) {
+            output.say("Dry run: nothing was changed.");
+            return output.finish("dry-run", 0);
+        }
+        confirmation.require();
+        arrivals.start();
+        long replayed = replay.apply(plan, output::say);
         output.put("replayed", replayed);
+        report.arrived(replayed, arrivals.awaitAll(Replay.IDS, replay.marker()::isOn, slots, wait));
         if (replayed < planned) {
             output.say("The other events were rejected, or their rows were updated or deleted during the replay.");
             return output.finish("incomplete", 3);
         }
-        return output.finish("replayed", 0);
+        return finish("replayed", plan);
+    }
+
+    private int finish(String status, ReplayPlan plan) {
+        return Skipped.counts(plan.skipped()).containsKey(Skipped.Reason.HEADERS_INVALID)
+                ? output.finish("incomplete", 3)
+                : output.finish(status, 0);
     }
 }

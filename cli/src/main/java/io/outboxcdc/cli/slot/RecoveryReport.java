@@ -3,6 +3,7 @@ package io.outboxcdc.cli.slot;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.slot.RecoveryFacts;
 import io.outboxcdc.operations.slot.RecoveryPlan;
 import io.outboxcdc.operations.slot.RecoveryPlanner;
@@ -42,6 +43,8 @@ record RecoveryReport(CommandOutput output) {
             output.put("duplicates", rehearsal.duplicates());
             output.put("removed", rehearsal.removed().delivered());
             output.put("possibly_removed", rehearsal.removed().uncertain());
+            output.put("skipped", Skipped.counts(rehearsal.skipped()));
+            output.put("other_slots", rehearsal.otherSlots());
             output.put("possible_losses", plan.losses());
         });
     }

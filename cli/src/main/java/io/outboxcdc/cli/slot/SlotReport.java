@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.console.TerminalText;
+import io.outboxcdc.operations.replay.OtherSlots;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.SlotContext;
@@ -99,6 +100,10 @@ final class SlotReport {
             line(
                     "  " + rehearsal.removed().uncertain()
                             + " rows may have been delivered and then removed from Kafka; --removed-records decides about them.");
+        }
+        rehearsal.skipped().forEach(group -> line("  " + TerminalText.line(group.message())));
+        if (!rehearsal.otherSlots().isEmpty()) {
+            line("  " + OtherSlots.warning(rehearsal.otherSlots(), false));
         }
         List<String> referenced = rehearsal.sideEffects().referencedTables();
         line("  Writers wait at most " + maxWritePause.toSeconds() + " s"

@@ -53,7 +53,7 @@ class RedeliveryOfRemovedRecordsIT extends EachPostgresVersion {
         try (Connection connection = shop.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute(
-                    "CREATE TEMPORARY TABLE arrived AS SELECT id::text, true AS delivered, true AS in_kafka FROM outbox WHERE payload::text = '2'");
+                    "CREATE TEMPORARY TABLE arrived AS SELECT id::text, true AS delivered, true AS in_kafka, 0 AS replays, NULL AS letter_xact FROM outbox WHERE payload::text = '2'");
             SlotReplay redelivery =
                     new SlotReplay(connection, "outbox", 0, OutboxTables.of(Optional.empty()), Recovery.WRITE_PAUSE);
             redelivery.skip(new RemovedRecords(

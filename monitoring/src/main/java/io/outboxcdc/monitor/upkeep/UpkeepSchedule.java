@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.upkeep;
 
 import io.outboxcdc.admin.internal.metric.MaintenanceCounts;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.client.inbox.InboxRetention;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
@@ -35,12 +36,14 @@ public final class UpkeepSchedule implements AutoCloseable {
     private static final int ANSWER_SECONDS = 600;
 
     private final List<UpkeepTarget> targets;
+    private final LetterCheck letters;
     private final Map<String, MaintenanceCounts> counts = new ConcurrentHashMap<>();
     private final ScheduledExecutorService threads;
 
     /** Upkeep of these databases; nothing is done before {@link #start}. */
     public UpkeepSchedule(Configuration configuration) {
         this.targets = configuration.upkeeps();
+        this.letters = new LetterCheck(configuration);
         this.threads = Executors.newScheduledThreadPool(targets.size(), work -> {
             Thread thread = new Thread(work, APPLICATION_NAME);
             thread.setDaemon(true);
@@ -97,7 +100,7 @@ public final class UpkeepSchedule implements AutoCloseable {
     }
 
     /** An outbox that fails must not keep the others from getting their partitions. */
-    private static void outboxes(UpkeepTarget target) throws SQLException, InterruptedException {
+    private void outboxes(UpkeepTarget target) throws SQLException, InterruptedException {
         SQLException failure = null;
         for (TableName table : target.outboxes()) {
             try {
@@ -111,8 +114,9 @@ public final class UpkeepSchedule implements AutoCloseable {
         }
     }
 
-    private static void outbox(UpkeepTarget target, TableName table) throws SQLException, InterruptedException {
+    private void outbox(UpkeepTarget target, TableName table) throws SQLException, InterruptedException {
         try (Connection connection = dataSource(target).getConnection()) {
+            letters.run(connection, target.database(), new TableId(table.schema(), table.table()));
             for (UpkeepStep step : OutboxUpkeep.round(connection, table)) {
                 if (step.kind() == UpkeepStep.Kind.KEPT) {
                     // Said again in each round; the table outbox_partition has it too.

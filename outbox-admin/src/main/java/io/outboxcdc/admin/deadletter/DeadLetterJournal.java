@@ -28,12 +28,18 @@ public record DeadLetterJournal(Connection connection, TableId table, boolean ex
             " FROM %s WHERE topic_id = ? AND record_partition = ? AND record_offset >= ?";
 
     public static DeadLetterJournal of(Connection connection, TableId outbox) throws SQLException {
-        String name = outbox.name() + SUFFIX;
-        if (name.getBytes(UTF_8).length > MAX_NAME_BYTES) {
-            name = "outbox_" + Integer.toHexString(name.hashCode()) + SUFFIX;
-        }
-        TableId table = new TableId(outbox.schema(), name);
+        TableId table = beside(outbox, SUFFIX);
         return new DeadLetterJournal(connection, table, Sql.exists(connection, table, "letter_fingerprint"));
+    }
+
+    /** The name of a table that is created on first use beside an outbox, whose own name can have any length. */
+    public static TableId beside(TableId outbox, String suffix) {
+        String name = outbox.name() + suffix;
+        return new TableId(
+                outbox.schema(),
+                name.getBytes(UTF_8).length > MAX_NAME_BYTES
+                        ? "outbox_" + Integer.toHexString(name.hashCode()) + suffix
+                        : name);
     }
 
     /** The {@linkplain DeadLetter#fingerprint fingerprints} of all letters of discarded events, including those of earlier redrives. */

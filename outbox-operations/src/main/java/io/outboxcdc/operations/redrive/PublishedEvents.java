@@ -52,14 +52,15 @@ record PublishedEvents(LetterSource source) {
                 SELECT number FROM plan JOIN route USING (target, aggregate_type) JOIN (
                     SELECT topic, record_key, max(origin) AS origin, max(sent.millis) FILTER (WHERE origin IS NULL) AS millis,
                         max(sent.millis) FILTER (WHERE origin IS NULL AND neighbour.id IS NULL) AS millis_without_row
-                    FROM sent LEFT JOIN history ON event = sent.id AND published LEFT JOIN neighbour USING (id) WHERE NOT replayed GROUP BY 1, 2
+                    FROM sent LEFT JOIN history ON event = sent.id AND published LEFT JOIN neighbour USING (id)
+                    WHERE NOT replayed OR neighbour.id IS NULL AND sent.id NOT IN (SELECT id FROM sent WHERE NOT replayed) GROUP BY 1, 2
                 ) AS last USING (record_key) LEFT JOIN neighbour AS own USING (from_relid, place)
                 WHERE route.topic IN ('', last.topic) AND (last.origin > plan.origin OR %s AND last.millis > plan.millis OR plan.millis <=
                     CASE WHEN own.rank IS NULL OR repeated AND own.written IS NULL THEN last.millis ELSE millis_without_row END))""";
 
     /** In hexadecimal, because a key can be binary. */
     static String key(ConsumerRecord<?, ?> record) {
-        return HexFormat.of().formatHex(RecordText.of(record.key()).getBytes(UTF_8));
+        return HexFormat.of().formatHex(RecordText.key(record).getBytes(UTF_8));
     }
 
     /** Fills {@code route} with the topics of the planned events, and {@code sent} with the records that may share an id or key with one. */

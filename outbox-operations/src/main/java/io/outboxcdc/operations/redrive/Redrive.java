@@ -3,34 +3,42 @@ package io.outboxcdc.operations.redrive;
 import io.outboxcdc.admin.catalog.ShardReader;
 import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.replay.ReplayPlan;
 import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.replay.RowOrigins;
 import io.outboxcdc.operations.table.MappedTable;
 
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Reinserts the rows of dead letters. Each batch resolves its letters in the same transaction, so that a rerun duplicates nothing. */
 public final class Redrive {
 
+    /** A query for the corrected aggregate types of the planned events. */
+    public static final String TYPES = "SELECT DISTINCT aggregate_type FROM plan WHERE outcome = 'REDRIVE'";
+
+    /** A query for the ids of the redriven events. */
+    public static final String IDS = "SELECT event_id FROM plan WHERE outcome = 'REDRIVE'";
+
     private static final int SIZE = 2_000;
 
-    /** The plan's number replaces the row's own order. */
+    /** The plan's number orders this redrive. The row's own position is kept for later repairs. */
     private static final String QUEUE = """
-            (target, id, aggregate_type, aggregate_id, created_at, serial, place, from_relid)
-            SELECT plan.target, found.id, plan.aggregate_type, plan.aggregate_id, found.created_at, number, plan.place, plan.from_relid
+            (target, id, aggregate_type, aggregate_id, created_at, turn, place, from_relid,
+                first_xact, written, nth, first_place, row_key, restored)
+            SELECT plan.target, found.id, plan.aggregate_type, plan.aggregate_id, found.created_at, number, plan.place, plan.from_relid,
+                first_xact, written, nth, first_place, row_key, restored
             FROM plan, CAST(entry AS %s) AS found WHERE entry IS NOT NULL AND %s""";
 
-    /** The current time, because the partition of the original one may be gone. */
+    /** The current time, because the partition of the original one may be gone. The first letter's time, rounded up, is the position. */
     private static final String REBUILD = """
-            (target, id, aggregate_type, aggregate_id, created_at, serial, data)
-            SELECT target, event_id, aggregate_type, aggregate_id, now(), number, ROW(%s)::text FROM plan WHERE entry IS NULL AND target = %s AND %s""";
+            (target, id, aggregate_type, aggregate_id, created_at, turn, nth, written, data)
+            SELECT target, event_id, aggregate_type, aggregate_id, now(), number, number, to_timestamp((millis + 1) / 1000.0), ROW(%s)::text
+            FROM plan WHERE entry IS NULL AND target = %s AND %s""";
 
     private final LetterSource source;
     private final RedriveOptions options;
@@ -48,12 +56,10 @@ public final class Redrive {
         return letters.load(selection, planner::body);
     }
 
-    /** Plans the redrive of a selection that is not empty. The slot defaults to the connector's. */
-    public RedrivePlan plan(Optional<String> slot) throws SQLException {
+    /** Plans the redrive of a selection that is not empty. */
+    public RedrivePlan plan(List<String> slots) throws SQLException {
         options.corrections().validate(source);
-        List<String> lost = new ShardReader(source.connection())
-                .lostSlots(List.of(
-                        slot.orElseGet(() -> Shard.of(source.outbox().slot()).base())));
+        List<String> lost = new ShardReader(source.connection()).lostSlots(slots);
         if (!lost.isEmpty() && !source.tables().stream().allMatch(Corrections::isRelayed)) {
             throw new OperationException(ReplayPlan.undeliverable("redrive", lost));
         }
@@ -63,7 +69,10 @@ public final class Redrive {
 
     /** Returns the number of redriven events. If that is less than planned, {@link #outcomes} has the reasons. */
     public long apply(RedrivePlan plan, Consumer<String> progress) throws SQLException {
-        source.connection().setAutoCommit(false);
+        RowOrigins.prepare(source.connection(), source.outbox(), progress);
+        ReplayQueue queue = new ReplayQueue(source.connection(), source.tables());
+        queue.insert(QUEUE.formatted(queue.table(), "outcome = 'REDRIVE'"));
+        queue.savePositions();
         letters.journal();
         letters.resolve("delivered", "SELECT target, event FROM plan WHERE outcome = 'DELIVERED'");
         source.connection().commit();
@@ -96,10 +105,10 @@ public final class Redrive {
                 .forEach(reason -> progress.accept("Rejected: " + reason));
         if (planner.mark(
                         RedrivePlan.Fact.INSERT_FAILED,
-                        due + " AND number NOT IN (SELECT serial FROM " + queue.table() + ")")
+                        due + " AND number NOT IN (SELECT turn FROM " + queue.table() + ")")
                 > 0) {
             planner.decide();
-            queue.removeIf("serial NOT IN (SELECT number FROM plan WHERE " + due + ")");
+            queue.removeIf("turn NOT IN (SELECT number FROM plan WHERE " + due + ")");
         }
         queue.move();
         letters.resolve("redriven", "SELECT target, event FROM plan WHERE " + due);

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.redrive;
 
 import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
+import io.outboxcdc.admin.deadletter.KeptRows;
 import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.kafka.RecordText;
@@ -11,8 +12,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
@@ -43,6 +46,7 @@ public final class StagedLetters {
 
     private final LetterSource source;
     private final List<TableId> journals = new ArrayList<>();
+    private final Map<String, KeptRows> keptByTarget = new HashMap<>();
 
     public StagedLetters(LetterSource source) {
         this.source = source;
@@ -88,11 +92,20 @@ public final class StagedLetters {
     /** Adds all staged letters to the journals, unselected ones too, because readers rely on a journal having no gaps. */
     void journal() throws SQLException {
         for (String target : Sql.texts(source.connection(), "SELECT DISTINCT target FROM letter")) {
-            TableId journal = JournalTable.ensure(source, source.tableIds().get(Integer.parseInt(target)));
+            TableId outbox = source.tableIds().get(Integer.parseInt(target));
+            TableId journal = JournalTable.ensure(source, outbox);
             source.execute(
                     "INSERT INTO %1$s (%2$s) SELECT %2$s FROM letter WHERE target = %3$s ON CONFLICT DO NOTHING; ANALYZE %1$s"
                             .formatted(journal.sql(), COLUMNS, target));
             journals.add(journal);
+            Optional<KeptRows> kept =
+                    KeptRows.of(source.connection(), outbox, source.outbox().connector());
+            if (kept.isPresent()) {
+                kept.get()
+                        .keep("SELECT event_id FROM letter WHERE target = " + target + " EXCEPT SELECT event_id FROM "
+                                + kept.get().table());
+                keptByTarget.put(target, kept.get());
+            }
         }
     }
 
@@ -101,6 +114,9 @@ public final class StagedLetters {
         HeldLetters.of(source).resolve(state, events);
         for (TableId journal : journals) {
             source.execute(RESOLVE.formatted(journal.sql(), events), state);
+        }
+        for (Map.Entry<String, KeptRows> kept : keptByTarget.entrySet()) {
+            kept.getValue().release("SELECT event FROM (" + events + ") AS resolved WHERE target = " + kept.getKey());
         }
     }
 

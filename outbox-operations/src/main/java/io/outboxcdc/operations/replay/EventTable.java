@@ -13,16 +13,21 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A table that holds rows to replay: an outbox, or a detached partition, which has missed later changes to the outbox.
  *
  * @param name the name for SQL
+ * @param reduced whether retention has replaced the partition with a copy of the rows that dead letters need
  */
-record EventTable(MappedTable outbox, String name, boolean detached) {
+record EventTable(MappedTable outbox, String name, boolean detached, boolean reduced) {
+    private static final Set<String> ADDED_BY_REDUCTION = Set.of("original_xmin", "original_commit");
+
     /** Partitions that maintenance has detached, or is detaching, and has not dropped yet. */
     private static final String DETACHED = """
-            SELECT name FROM %s, format('%%I.%%I', ?, partition_name) AS name
+            SELECT name, EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass(name) AND attname = 'original_xmin')
+            FROM %s, format('%%I.%%I', ?, partition_name) AS name
             WHERE dropped_at IS NULL AND to_regclass(name) IS NOT NULL AND NOT EXISTS (
                 SELECT FROM pg_inherits WHERE inhparent = ?::regclass AND inhrelid = to_regclass(name) AND NOT inhdetachpending)
             ORDER BY range_from DESC""";
@@ -39,15 +44,15 @@ record EventTable(MappedTable outbox, String name, boolean detached) {
     static List<EventTable> all(Connection connection, List<MappedTable> outboxes) throws SQLException {
         List<EventTable> tables = new ArrayList<>();
         for (MappedTable outbox : outboxes) {
-            tables.add(new EventTable(outbox, outbox.id().sql(), false));
+            tables.add(new EventTable(outbox, outbox.id().sql(), false, false));
             TableId partitions = Sql.related(outbox.id(), "partition");
             if (Sql.exists(connection, partitions, "sealed_lsn")) {
-                Sql.texts(
-                                connection,
-                                DETACHED.formatted(partitions.sql()),
-                                outbox.id().schema(),
-                                outbox.id().sql())
-                        .forEach(name -> tables.add(new EventTable(outbox, name, true)));
+                tables.addAll(Sql.list(
+                        connection,
+                        DETACHED.formatted(partitions.sql()),
+                        row -> new EventTable(outbox, row.getString(1), true, row.getBoolean(2)),
+                        outbox.id().schema(),
+                        outbox.id().sql()));
             }
         }
         return tables;
@@ -55,10 +60,12 @@ record EventTable(MappedTable outbox, String name, boolean detached) {
 
     /** The columns that a replay preserves. The relay's {@code seq} is the publishing order, so it is assigned again. */
     static List<Column> preserved(MappedTable outbox) {
+        boolean ofRelay = outbox.columns().keySet().containsAll(Set.of("published_at", "attempts"));
         return outbox.columns().values().stream()
                 .filter(column -> !column.generated())
-                .filter(column -> !(column.identity() && column.name().equals("seq"))
-                        || column.equals(outbox.column(ColumnRole.ID)))
+                .filter(column ->
+                        !(ofRelay && column.identity() && column.name().equals("seq"))
+                                || column.equals(outbox.column(ColumnRole.ID)))
                 .toList();
     }
 
@@ -90,7 +97,7 @@ record EventTable(MappedTable outbox, String name, boolean detached) {
                                 .toList()
                 : List.copyOf(outbox.columns().keySet());
         List<String> surplus = own.stream()
-                .filter(column -> !outbox.columns().containsKey(column))
+                .filter(column -> !outbox.columns().containsKey(column) && !ADDED_BY_REDUCTION.contains(column))
                 .toList();
         Map<String, String> values = new LinkedHashMap<>();
         for (Column column : preserved(outbox)) {

@@ -1,10 +1,14 @@
 package io.outboxcdc.operations.replay;
 
 import io.outboxcdc.admin.catalog.ShardReader;
+import io.outboxcdc.admin.deadletter.KeptRows;
 import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.read.HoldTables;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.OutboxTables;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,47 +18,106 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Replays a fixed list of rows through the running pipeline, one short transaction at a time. Writers are not blocked. */
-public record Replay(Connection connection, List<MappedTable> tables, ReplayMarker marker) {
+public record Replay(Connection connection, OutboxTables outbox, List<MappedTable> tables, ReplayMarker marker) {
+    /** A query for the aggregate types of the planned events. */
+    public static final String TYPES = "SELECT DISTINCT aggregate_type FROM planned";
+
+    /** A query for the ids of the replayed events. */
+    public static final String IDS = "SELECT id FROM reinserted";
 
     private static final String PLAN =
-            "CREATE TEMPORARY TABLE planned AS SELECT row_number() OVER (ORDER BY %s) AS number, queued::text AS entry FROM %s AS queued";
+            "CREATE TEMPORARY TABLE planned AS SELECT row_number() OVER (ORDER BY %s) AS number, aggregate_type, queued::text AS entry FROM %s AS queued";
+    private static final String MARK_HELD = """
+            UPDATE %s AS queued SET refusal = 'HELD' FROM (SELECT DISTINCT aggregate_type, aggregate_id FROM %s AS waiting) AS held
+            WHERE held.aggregate_id = queued.aggregate_id AND held.aggregate_type IN ('', left(queued.aggregate_type, 255))""";
     private static final String BATCH =
             "SELECT queued.* FROM planned, CAST(entry AS %s) AS queued WHERE number > %s AND number <= %s";
 
-    /** Locks out other replays, and lists the selected rows in this session. Fails if the plan has a blocker. */
-    public ReplayPlan plan(ReplaySelection selection, int rate, List<String> slots)
+    /** Locks out other replays, and lists the selected rows in a temporary table. Fails if the plan has a blocker. */
+    public ReplayPlan plan(ReplaySelection selection, int rate, List<String> slots, Arrivals arrivals)
             throws SQLException, InterruptedException {
         ReplayPlan plan = ReplayPlan.of(selection, rate, tables, new ShardReader(connection).lostSlots(slots));
         if (!plan.blockers().isEmpty()) {
             throw new OperationException(String.join("\n", plan.blockers()));
         }
         AdvisoryLock.REPLAY.acquire(connection);
+        listUnresolved(arrivals);
+        Sql.execute(connection, ReplayMarker.CREATE_PARSER);
         connection.setAutoCommit(false);
         ReplayQueue queue = new ReplayQueue(connection, tables);
-        queue.select(order -> selection.condition(order.table()) + " AND " + marker.isMissing(order.table()));
+        queue.select(order -> selection.condition(order.table()), marker::refusal);
+        queue.analyze();
+        HoldTables holds =
+                HoldTables.of(connection, tables.stream().map(MappedTable::id).toList()::contains, false);
+        if (!holds.isEmpty()) {
+            Sql.execute(connection, MARK_HELD.formatted(queue.table(), holds.waiting(slots)));
+        }
+        Sql.execute(
+                connection,
+                "UPDATE " + queue.table() + " SET refusal = 'DEAD_LETTER' WHERE (target, id) IN (TABLE unresolved)");
+        queue.markDiscarded();
+        List<Skipped> skipped = Skipped.remove(connection, queue);
         Sql.execute(connection, PLAN.formatted(RowOrder.COLUMNS, queue.table()));
         Sql.execute(connection, "CREATE INDEX ON planned (number)");
         long events = queue.size();
         connection.commit();
-        return plan.withEvents(events);
+        return plan.withEvents(events, skipped);
     }
 
     /** Returns the number of replayed events, which excludes rejected rows and those updated or deleted since the plan. */
     public long apply(ReplayPlan plan, Consumer<String> progress) throws SQLException, InterruptedException {
+        RowOrigins.prepare(connection, outbox, progress);
+        Sql.execute(connection, "CREATE TEMPORARY TABLE reinserted (id text)");
         long replayed = 0;
         long next = System.nanoTime();
         for (long batch = 0; batch < plan.batches(); batch++) {
             TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
             next = System.nanoTime() + plan.interval().toNanos();
-            ReplayQueue queue = new ReplayQueue(connection, tables);
-            queue.insert(BATCH.formatted(queue.table(), batch * plan.batchSize(), (batch + 1) * plan.batchSize()));
+            queue(plan, batch).savePositions();
+            connection.commit();
+            ReplayQueue queue = queue(plan, batch);
             List<ReplayQueue.Refusal> refused = queue.load(Optional.of(marker));
             queue.move();
+            Sql.execute(connection, "INSERT INTO reinserted SELECT id FROM " + queue.table());
             replayed += queue.size();
             connection.commit();
             refused.forEach(event -> progress.accept("  Rejected " + event.id() + ": " + event.reason()));
             progress.accept("Replayed " + replayed + " of " + plan.events() + " events.");
         }
         return replayed;
+    }
+
+    private ReplayQueue queue(ReplayPlan plan, long batch) throws SQLException {
+        ReplayQueue queue = new ReplayQueue(connection, tables);
+        queue.insert(BATCH.formatted(queue.table(), batch * plan.batchSize(), (batch + 1) * plan.batchSize()));
+        return queue;
+    }
+
+    /** Replaying a letter's row would bypass the order checks of a redrive, or outlive a discard as a second letter. */
+    private void listUnresolved(Arrivals arrivals) throws SQLException {
+        Sql.execute(connection, "CREATE TEMPORARY TABLE unresolved (target int, id text)");
+        List<TableId> names = tables.stream().map(MappedTable::id).toList();
+        boolean fromKafka = arrivals.unresolvedLetters(
+                names,
+                batch -> Sql.execute(
+                        connection,
+                        "INSERT INTO unresolved SELECT * FROM unnest(?::int[], ?::text[])",
+                        batch.stream()
+                                .mapToInt(entry -> names.indexOf(entry.outbox()))
+                                .toArray(),
+                        batch.stream()
+                                .map(entry -> entry.letter().id().replace("\0", "\\0"))
+                                .toArray(String[]::new)));
+        for (TableId table : fromKafka ? List.<TableId>of() : names) {
+            Optional<KeptRows> kept = KeptRows.of(connection, table, outbox.connector());
+            if (kept.isPresent()) {
+                Sql.execute(
+                        connection,
+                        "INSERT INTO unresolved SELECT ?, event_id FROM "
+                                + kept.get().table(),
+                        names.indexOf(table));
+            }
+        }
+        Sql.execute(connection, "ANALYZE unresolved");
     }
 }

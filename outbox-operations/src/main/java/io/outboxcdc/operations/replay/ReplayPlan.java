@@ -13,8 +13,9 @@ import java.util.List;
  * @param blockers why it must not run
  * @param events the selected rows that lack the marker; counted only if there is no blocker
  * @param rate the maximum events per second
+ * @param skipped the other selected rows
  */
-public record ReplayPlan(List<String> blockers, long events, int rate) {
+public record ReplayPlan(List<String> blockers, long events, int rate, List<Skipped> skipped) {
 
     private static final int MAX_BATCH = 5_000;
 
@@ -35,7 +36,7 @@ public record ReplayPlan(List<String> blockers, long events, int rate) {
         if (!lostSlots.isEmpty()) {
             blockers.add(undeliverable("replay", lostSlots));
         }
-        return new ReplayPlan(List.copyOf(blockers), 0, rate);
+        return new ReplayPlan(List.copyOf(blockers), 0, rate, List.of());
     }
 
     /** Why an operation that reinserts rows is refused. */
@@ -44,8 +45,8 @@ public record ReplayPlan(List<String> blockers, long events, int rate) {
                 + " would not be delivered. Check --connector, or run outboxctl slot recover.";
     }
 
-    ReplayPlan withEvents(long count) {
-        return new ReplayPlan(blockers, count, rate);
+    ReplayPlan withEvents(long count, List<Skipped> others) {
+        return new ReplayPlan(blockers, count, rate, others);
     }
 
     int batchSize() {

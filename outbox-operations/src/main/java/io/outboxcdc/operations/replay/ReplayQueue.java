@@ -29,7 +29,8 @@ public final class ReplayQueue {
     private static final String CREATE = """
             CREATE TEMPORARY TABLE replay_queue (target int, id text, ambiguous_id boolean, aggregate_type text, aggregate_id text,
                 created_at timestamptz, committed timestamptz, written timestamptz, serial bigint, nth bigint, place tid,
-                from_relid oid, commit_time timestamptz, marked boolean, data text, refusal text) ON COMMIT DROP""";
+                from_relid oid, commit_time timestamptz, replays int, data text, refusal text,
+                turn bigint, first_place tid, first_xact xid, row_xact xid, row_key uuid, restored boolean) ON COMMIT DROP""";
 
     /** The id guards against a position that was reused since the row was selected. */
     private static final String LOAD = """
@@ -76,16 +77,17 @@ public final class ReplayQueue {
             "SELECT count(*) > 0 FROM %s AS event JOIN replay_queue ON event.tableoid = replay_queue.from_relid AND event.ctid = replay_queue.place";
 
     /** A row that was written after the discard is a new attempt, and a letter cannot tell apart the rows that share an id. */
-    private static final String REMOVE_DISCARDED = """
-            DELETE FROM replay_queue USING %1$s AS letter, %2$s AS event
+    private static final String MARK_DISCARDED = """
+            UPDATE replay_queue SET refusal = 'DISCARDED' FROM %1$s AS letter
             WHERE letter.state = 'discarded' AND letter.event_id = replay_queue.id
-                AND event.tableoid = replay_queue.from_relid AND event.ctid = replay_queue.place AND age(letter.xmin) BETWEEN 0 AND age(event.xmin)
-                AND replay_queue.id NOT IN (SELECT id FROM (%3$s) AS every_row
+                AND target = ? AND age(letter.xmin) BETWEEN 0 AND age(row_xact)
+                AND replay_queue.id NOT IN (SELECT id FROM (%2$s) AS every_row
                     WHERE id IN (SELECT event_id FROM %1$s WHERE state = 'discarded') GROUP BY id HAVING count(*) > 1)""";
 
     private final Connection connection;
     private final List<MappedTable> outboxes;
     private final List<EventTable> sources;
+    private final QueuePositions positions;
     private final List<RowWriter> writers = new ArrayList<>();
 
     /** Creates an empty queue, once per transaction. */
@@ -93,6 +95,7 @@ public final class ReplayQueue {
         this.connection = connection;
         this.outboxes = outboxes;
         this.sources = EventTable.all(connection, outboxes);
+        this.positions = new QueuePositions(connection, outboxes, TABLE);
         // Fail rather than skip the rows that a policy hides.
         Sql.execute(connection, "SET LOCAL row_security = off");
         Sql.execute(connection, CREATE);
@@ -100,16 +103,23 @@ public final class ReplayQueue {
 
     /** Adds the rows that match each table's condition, without their payloads. */
     public void select(Function<RowOrder, String> condition) throws SQLException {
-        boolean commitTimes = Sql.tracksCommitTimes(connection);
+        select(condition, table -> "NULL");
+    }
+
+    /** Also sets the column {@code refusal} to an expression. */
+    void select(Function<RowOrder, String> condition, Function<MappedTable, String> refusal) throws SQLException {
+
         boolean idsMayClash =
                 outboxes.stream().filter(outbox -> !outbox.hasUuids()).count() > 1;
         for (EventTable source : sources) {
             MappedTable outbox = source.outbox();
-            RowOrder order = new RowOrder(outbox, commitTimes);
+            RowOrder order = positions.order(outbox, source.reduced());
             Sql.execute(
                     connection,
-                    "INSERT INTO replay_queue SELECT %s, %s, %s, %s, %s, %s, %s, tableoid, %s, (%s) IS TRUE FROM %s AS event WHERE %s"
+                    ("INSERT INTO replay_queue (target, id, ambiguous_id, aggregate_type, aggregate_id, created_at, %s, from_relid, replays, refusal)"
+                                    + " SELECT %s, %s, %s, %s, %s, %s, %s, tableoid, %s, %s FROM %s AS event WHERE %s")
                             .formatted(
+                                    RowOrder.VALUES,
                                     outboxes.indexOf(outbox),
                                     outbox.idText(),
                                     idsMayClash && !outbox.hasUuids(),
@@ -117,21 +127,28 @@ public final class ReplayQueue {
                                     outbox.text(ColumnRole.KEY),
                                     source.newCreatedAt(),
                                     order.values(),
-                                    order.commitTime(),
-                                    ReplayMarker.isOnRow(outbox),
+                                    ReplayMarker.count(outbox),
+                                    refusal.apply(outbox),
                                     source.name(),
                                     condition.apply(order)));
         }
+        positions.restore();
     }
 
-    /** Removes the events whose dead letters an operator has discarded. */
-    public void removeDiscarded() throws SQLException {
-        for (EventTable source : sources) {
-            DeadLetterJournal journal =
-                    DeadLetterJournal.of(connection, source.outbox().id());
+    /** Records the positions of the queued rows. Commit this before moving them, since a failed move damages them. */
+    public void savePositions() throws SQLException {
+        positions.save();
+    }
+
+    /** Sets {@code refusal} for the events whose dead letters an operator has discarded. */
+    public void markDiscarded() throws SQLException {
+        for (MappedTable outbox : outboxes) {
+            DeadLetterJournal journal = DeadLetterJournal.of(connection, outbox.id());
             if (journal.exists()) {
                 Sql.execute(
-                        connection, REMOVE_DISCARDED.formatted(journal.table().sql(), source.name(), allIds()));
+                        connection,
+                        MARK_DISCARDED.formatted(journal.table().sql(), allIds()),
+                        outboxes.indexOf(outbox));
             }
         }
     }
@@ -168,7 +185,8 @@ public final class ReplayQueue {
         }
         Sql.execute(connection, "DELETE FROM replay_queue WHERE data IS NULL");
         while (writers.size() < outboxes.size()) {
-            RowWriter writer = new RowWriter(outboxes.get(writers.size()), writers.size(), TABLE);
+            RowWriter writer = new RowWriter(
+                    outboxes.get(writers.size()), writers.size(), TABLE, positions.origins(writers.size()));
             writer.prepare(connection);
             writers.add(writer);
         }

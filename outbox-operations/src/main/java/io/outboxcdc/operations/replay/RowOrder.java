@@ -5,68 +5,119 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.operations.table.MappedTable;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * SQL for the original order of an outbox's rows, which the query must alias as {@code event}.
  *
  * @param commitTimes whether the server tracks commit timestamps
+ * @param reduced whether the rows are in a partition that retention has copied
  */
-public record RowOrder(MappedTable table, boolean commitTimes) {
+public record RowOrder(MappedTable table, boolean commitTimes, boolean reduced, Optional<RowOrigins> origins) {
     /**
      * The sort columns of {@link ReplayQueue}. The command number only breaks ties: a rolled-back DELETE overwrites it, and a function
      * called by an INSERT writes first with a higher one. The physical position comes last, because a later row can fill an earlier gap.
+     * Only a redrive sets {@code turn}.
      */
-    public static final String COLUMNS = "committed, written, serial, nth, place";
+    public static final String COLUMNS = "turn, committed, written, serial, nth, first_place, place";
 
     /** A row older than its table comes from a dump, which restores tables in any order. System columns are as old as the table. */
     private static final String TABLE_CREATED =
             "(SELECT pg_xact_commit_timestamp(a.xmin) FROM pg_attribute AS a WHERE a.attrelid = event.tableoid AND a.attnum = -1)";
 
-    private static final String COMMIT_TIME = "pg_xact_commit_timestamp(event.xmin)";
+    /** The queue's columns for {@link #values}. */
+    static final String VALUES =
+            "committed, written, serial, nth, first_place, place, first_xact, row_xact, row_key, commit_time";
 
-    /** The values of {@link #COLUMNS}. */
+    /** The order as far as the row itself tells it. */
     String values() {
-        return "coalesce(%s, '-infinity'), %s, %s, cmin::text::bigint, ctid"
-                .formatted(committed(), written(), serial());
+        // The commit of a replayed row is that of its replay.
+        String first = "CASE WHEN (%s OR %s > 0 AND %s IS NOT NULL) IS NOT TRUE THEN %s END"
+                .formatted(fromDump(), ReplayMarker.count(table), written(), xact());
+        return String.join(
+                ", ",
+                committed(first, written()),
+                written(),
+                serial(table.sql(ColumnRole.ID), xact(), written()),
+                "cmin::text::bigint, ctid, ctid",
+                first,
+                xact(),
+                key(table, xact()),
+                commitTime());
     }
 
-    /** Selects the rows that may have been written or committed since then, which includes rows without a time. */
+    /** Identifies a row in {@link RowOrigins}. An id alone may be shared, or reused after a deletion. */
+    static String key(MappedTable table, String xact) {
+        return "encode(substr(sha256(textsend(ROW(%s, %s, coalesce(extract(epoch FROM %s)::text, %s::text))::text)), 1, 16), 'hex')::uuid"
+                .formatted(
+                        table.idText(), table.text(ColumnRole.KEY), table.time().orElse("NULL::timestamptz"), xact);
+    }
+
+    /** Selects the rows that may have been written, committed or reinserted since then, which includes rows without a time. */
     public String since(Instant time) {
         boolean unknownZone = table.timeColumn()
                 .filter(column -> !MappedTable.hasTimeZone(column))
                 .isPresent();
         String latest = written() + (unknownZone ? " + interval '12 hours'" : "");
-        return "(greatest(%s, %s) < %s) IS NOT TRUE".formatted(latest, committed(), Sql.timestamp(time));
+        return "(greatest(%s, %s) < %s) IS NOT TRUE".formatted(latest, commitTime(), Sql.timestamp(time))
+                + origins.map(each -> " OR " + each.movedSince(key(table, xact()), time))
+                        .orElse("");
     }
 
     /** The time of the row's own commit; NULL if the server does not know it, or the row comes from a dump. */
-    String commitTime() {
-        return commitTimes
-                ? "CASE WHEN (%s < %s) IS NOT TRUE THEN %s END".formatted(written(), TABLE_CREATED, COMMIT_TIME)
-                : "NULL";
+    private String commitTime() {
+        return "CASE WHEN (%s) IS NOT TRUE THEN %s END".formatted(fromDump(), timeOf(xact()));
     }
 
     private String written() {
         return table.time().orElse("NULL::timestamptz");
     }
 
-    private String committed() {
-        if (!commitTimes) {
-            return written();
-        }
-        // The commit of a replayed row is that of its replay.
-        return "coalesce(CASE WHEN %1$s < %2$s OR %3$s THEN %1$s END, %4$s, %1$s)"
-                .formatted(written(), TABLE_CREATED, ReplayMarker.isOnRow(table), COMMIT_TIME);
+    String committed(String xact, String written) {
+        return "coalesce(%s, %s, '-infinity')".formatted(timeOf(xact), written);
     }
 
     /** An id that the database assigns follows the insert order. Without any time, the transaction id approximates it. */
-    private String serial() {
+    String serial(String id, String xact, String written) {
+        return hasSerialIds(table)
+                ? id
+                : "CASE WHEN coalesce(%s, %s) IS NULL THEN -age(%s) END".formatted(written, timeOf(xact), xact);
+    }
+
+    String predatesTable(String time) {
+        return commitTimes ? time + " < " + TABLE_CREATED : "false";
+    }
+
+    /** Whether only command numbers may order the rows of one transaction. */
+    public static boolean needsCommandNumbers(Connection connection, MappedTable table) throws SQLException {
+        return !hasSerialIds(table)
+                && !Sql.texts(
+                                connection,
+                                EventTable.DEFAULT,
+                                table.id().sql(),
+                                table.timeColumn()
+                                        .map(CatalogTable.Column::name)
+                                        .orElse(""))
+                        .contains("clock_timestamp()");
+    }
+
+    private static boolean hasSerialIds(MappedTable table) {
         CatalogTable.Column id = table.column(ColumnRole.ID);
-        if (table.hasIntegerIds() && (id.identity() || id.hasDefault())) {
-            return table.sql(ColumnRole.ID);
-        }
-        return "CASE WHEN coalesce(%s, %s) IS NULL THEN -age(event.xmin) END"
-                .formatted(written(), commitTimes ? COMMIT_TIME : "NULL");
+        return table.hasIntegerIds() && (id.identity() || id.hasDefault());
+    }
+
+    private String fromDump() {
+        return reduced ? "(" + timeOf(xact()) + " = original_commit) IS NOT TRUE" : predatesTable(written());
+    }
+
+    private String xact() {
+        return reduced ? "original_xmin" : "event.xmin";
+    }
+
+    private String timeOf(String xact) {
+        return commitTimes ? "pg_xact_commit_timestamp(" + xact + ")" : "NULL::timestamptz";
     }
 }

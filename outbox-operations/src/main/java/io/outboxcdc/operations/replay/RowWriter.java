@@ -8,6 +8,7 @@ import io.outboxcdc.operations.table.MappedTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
  * @param target the outbox's number in the queue
  * @param queue the queue's table
  */
-record RowWriter(MappedTable outbox, int target, String queue) {
+record RowWriter(MappedTable outbox, int target, String queue, Optional<RowOrigins> origins) {
     /** Constraints may have become stricter. All rows are tried at once, and one by one only if that fails. */
     private static final String TRY = """
             DECLARE
@@ -35,8 +36,10 @@ record RowWriter(MappedTable outbox, int target, String queue) {
 
     /** One statement per event, so that command numbers record the order among equal times. */
     private static final String WRITE = """
+            #variable_conflict use_column
             DECLARE
                 event record;
+                moved_row_key uuid;
             BEGIN
                 FOR event IN SELECT * FROM %s ORDER BY %s LOOP
                     CASE event.target %s END CASE;
@@ -52,8 +55,7 @@ record RowWriter(MappedTable outbox, int target, String queue) {
 
     static void write(Connection connection, String queue, List<RowWriter> writers) throws SQLException {
         String cases = writers.stream()
-                .map(writer -> "WHEN " + writer.target + " THEN "
-                        + writer.insertEvent(writer.outbox.id().sql()) + ";")
+                .map(writer -> "WHEN " + writer.target + " THEN " + writer.reinsert())
                 .collect(Collectors.joining(" "));
         Sql.execute(connection, "DO " + Sql.literal(WRITE.formatted(queue, RowOrder.COLUMNS, cases)));
     }
@@ -91,6 +93,16 @@ record RowWriter(MappedTable outbox, int target, String queue) {
                         + Sql.literal(TRY.formatted(
                                 insert(trial(), "queued"), fields("queued"), target, insertEvent(trial()), queue)));
         Sql.execute(connection, "TRUNCATE " + trial());
+    }
+
+    /** The key comes from the stored row, since corrections and triggers can change it. */
+    private String reinsert() {
+        return insertEvent(outbox.id().sql())
+                + origins.map(each -> " RETURNING %s INTO moved_row_key; IF FOUND THEN %s; END IF;"
+                                .formatted(
+                                        RowOrder.key(outbox, "pg_current_xact_id()::xid"),
+                                        each.save("moved_row_key", "")))
+                        .orElse(";");
     }
 
     private String trial() {

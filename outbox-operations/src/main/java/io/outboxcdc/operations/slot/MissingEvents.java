@@ -2,13 +2,16 @@ package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.catalog.ShardPublication;
 import io.outboxcdc.admin.catalog.ShardReader;
+import io.outboxcdc.admin.internal.read.HoldTables;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.table.MappedTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,7 +28,8 @@ record MissingEvents(
         List<MappedTable> tables,
         Instant since,
         long oldestOpen,
-        Optional<RemovedRecords> removed) {
+        Optional<RemovedRecords> removed,
+        boolean holdsAggregates) {
     /** A transaction id that seems to be in the future is two billion transactions old. */
     private static final String OR_OPEN_SINCE =
             " OR age(event.xmin) >= 0 AND pg_current_xact_id()::text::bigint - age(event.xmin) >= ";
@@ -39,9 +43,25 @@ record MissingEvents(
         queue.analyze();
     }
 
-    RemovedRecords.Counts removeDelivered(ReplayQueue queue) throws SQLException {
-        queue.removeDiscarded();
+    /** Removes the events that wait for an operator, or that one has given up. */
+    List<Skipped> removeLetters(ReplayQueue queue) throws SQLException {
+        queue.markDiscarded();
+        List<Skipped> skipped = new ArrayList<>(Skipped.remove(connection, queue));
         HeldRows.removeFrom(queue, connection, slot, tables);
+        HoldTables holds =
+                HoldTables.of(connection, tables.stream().map(MappedTable::id).toList()::contains, false);
+        // A letter whose hold was lost is replayed, so that it holds its followers again.
+        PublishedIdTable.markLetters(
+                connection,
+                queue,
+                holdsAggregates && !holds.isEmpty()
+                        ? "id IN (SELECT event_id FROM " + holds.waiting(List.of(slot)) + " AS waiting)"
+                        : "true");
+        skipped.addAll(Skipped.remove(connection, queue));
+        return skipped;
+    }
+
+    RemovedRecords.Counts removeDelivered(ReplayQueue queue) throws SQLException {
         RemovedRecords.Counts counts =
                 removed.isPresent() ? removed.get().skip(connection, queue) : RemovedRecords.Counts.NONE;
         PublishedIdTable.removeDelivered(queue);

@@ -38,7 +38,7 @@ public record RemovedRecords(
     private static final String CLASSIFY = """
             CREATE TEMPORARY TABLE absent ON COMMIT DROP AS
             WITH event AS (
-                SELECT queued.ctid AS at, queued.*, seen.id IS NOT NULL AS known, seen.delivered AND NOT ambiguous_id AND NOT marked
+                SELECT queued.ctid AS at, queued.*, seen.id IS NOT NULL AS known, seen.delivered AND NOT ambiguous_id AND replays = 0
                     AND count(*) OVER (PARTITION BY queued.id) = 1 AS witness
                 FROM %4$s AS queued LEFT JOIN (SELECT id, bool_or(delivered AND in_kafka) AS delivered FROM pg_temp.arrived GROUP BY id) AS seen USING (id)),
             evidence AS (
@@ -48,7 +48,7 @@ public record RemovedRecords(
                             AND commit_time < (SELECT max(commit_time) FROM event WHERE witness) AS passed
                 FROM event WINDOW later AS (PARTITION BY aggregate_type, aggregate_id ORDER BY %1$s))
             SELECT at, (%3$s AND passed AND (compacted OR expired)) IS TRUE AS delivered,
-                (superseded AND (compacted IS NOT FALSE OR expired) OR expired AND (committed > %2$s) IS NOT TRUE) IS TRUE AS possible
+                (superseded AND (compacted IS NOT FALSE OR expired) OR expired AND (coalesce(commit_time, committed) > %2$s) IS NOT TRUE) IS TRUE AS possible
             FROM evidence JOIN cleanup USING (aggregate_type), LATERAL (SELECT least(written, committed) <= expired_until AS expired) AS age
             WHERE NOT known""";
 

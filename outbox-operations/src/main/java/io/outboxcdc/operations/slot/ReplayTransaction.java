@@ -98,7 +98,8 @@ final class ReplayTransaction {
         held.readNext(stream);
         queue.select(order -> held.condition(order.table()) + NOT_QUEUED.formatted(queue.table()));
         keepsPosition = held.exceedsQueue(queue, true);
-        PublishedIdTable.accountForSlot(connection, queue, keepsPosition);
+        PublishedIdTable.accountForSlot(connection, keepsPosition);
+        missing.removeLetters(queue);
         missing.removeDelivered(queue);
         duplicates = PublishedIdTable.duplicates(queue);
         long selected = queue.size();

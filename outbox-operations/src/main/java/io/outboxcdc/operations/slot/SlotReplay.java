@@ -4,9 +4,12 @@ import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.replay.OtherSlots;
 import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.replay.RowOrder;
+import io.outboxcdc.operations.replay.RowOrigins;
 import io.outboxcdc.operations.replay.SideEffects;
+import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.verify.PublishedIds;
@@ -41,7 +44,7 @@ public final class SlotReplay {
     private final String slot;
     private final long oldestOpen;
     private final List<MappedTable> tables;
-    private final Optional<Pipeline> pipeline;
+    private final OutboxTables outbox;
     private final Duration maxWritePause;
     private Optional<RemovedRecords> removed = Optional.empty();
 
@@ -56,7 +59,7 @@ public final class SlotReplay {
         this.slot = slot;
         this.oldestOpen = oldestOpen;
         this.tables = tables.selected(connection);
-        this.pipeline = tables.connector();
+        this.outbox = tables;
         this.maxWritePause = maxWritePause;
         RecoverySession.configure(connection);
     }
@@ -74,7 +77,9 @@ public final class SlotReplay {
             List<ReplayQueue.Refusal> refused,
             boolean byCommit,
             RemovedRecords.Counts removed,
-            SideEffects sideEffects) {}
+            SideEffects sideEffects,
+            List<Skipped> skipped,
+            List<String> otherSlots) {}
 
     /**
      * What was replayed.
@@ -109,6 +114,7 @@ public final class SlotReplay {
             ReplayQueue queue = new ReplayQueue(connection, tables);
             MissingEvents missing = missing(since);
             missing.selectCandidates(queue);
+            List<Skipped> skipped = missing.removeLetters(queue);
             RemovedRecords.Counts counts = missing.removeDelivered(queue);
             List<ReplayQueue.Refusal> refused = queue.load(Optional.empty());
             SideEffects effects = SideEffects.read(connection, tables);
@@ -119,7 +125,9 @@ public final class SlotReplay {
                     refused,
                     Sql.tracksCommitTimes(connection),
                     counts,
-                    effects);
+                    effects,
+                    skipped,
+                    OtherSlots.read(connection, tables, List.of(slot)));
         } finally {
             endTransaction();
         }
@@ -132,6 +140,12 @@ public final class SlotReplay {
     public Result perform(Instant since, String publication, DatabaseAddress address, Consumer<String> progress)
             throws SQLException {
         Duration timeout = Duration.ofMillis(connection.getNetworkTimeout());
+        try {
+            RowOrigins.prepare(connection, outbox, progress);
+            savePositions(since);
+        } finally {
+            endTransaction();
+        }
         Result result;
         try (Connection control = RecoverySession.open(address, CONTROL_TIMEOUT);
                 SlotStream stream = SlotStream.open(address, control, slot, publication)) {
@@ -155,6 +169,20 @@ public final class SlotReplay {
         return result;
     }
 
+    /** So that a replay that is rolled back leaves the order intact. */
+    private void savePositions(Instant since) throws SQLException {
+        for (MappedTable table : tables) {
+            if (RowOrder.needsCommandNumbers(connection, table)) {
+                ReplayQueue queue = new ReplayQueue(connection, tables);
+                missing(since).selectCandidates(queue);
+                missing(since).removeDelivered(queue);
+                queue.savePositions();
+                connection.commit();
+                return;
+            }
+        }
+    }
+
     private Result replay(Instant since, Connection control, SlotStream stream, Consumer<String> progress)
             throws SQLException {
         List<String> referenced = SideEffects.read(connection, tables).referencedTables();
@@ -167,7 +195,7 @@ public final class SlotReplay {
         try (pause) {
             // The replays of two shards would each wait for the other's table lock.
             AdvisoryLock.SLOT_REPLAY.acquireForTransaction(connection);
-            SlotContents held = new SlotContents(connection, tables, pipeline);
+            SlotContents held = new SlotContents(connection, tables, outbox.connector());
             Result result = new ReplayTransaction(connection, missing(since), held, stream, pause, progress)
                     .run(!referenced.isEmpty());
             stream.abort();
@@ -179,7 +207,14 @@ public final class SlotReplay {
     }
 
     private MissingEvents missing(Instant since) {
-        return new MissingEvents(connection, slot, tables, since, oldestOpen, removed);
+        return new MissingEvents(
+                connection,
+                slot,
+                tables,
+                since,
+                oldestOpen,
+                removed,
+                outbox.pipeline().holdsAggregates());
     }
 
     private void endTransaction() throws SQLException {

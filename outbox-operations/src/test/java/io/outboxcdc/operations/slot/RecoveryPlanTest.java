@@ -152,7 +152,9 @@ class RecoveryPlanTest {
                 List.of(),
                 true,
                 new RemovedRecords.Counts(100, uncertain),
-                new SideEffects(List.of(), List.of()));
+                new SideEffects(List.of(), List.of()),
+                List.of(),
+                List.of());
 
         assertThat(RecoveryPlan.of(LOST, options).withRehearsal(rehearsal).refusals())
                 .hasSize(refusals);

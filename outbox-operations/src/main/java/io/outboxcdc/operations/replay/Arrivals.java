@@ -1,0 +1,210 @@
+package io.outboxcdc.operations.replay;
+
+import io.outboxcdc.admin.catalog.ShardReader;
+import io.outboxcdc.admin.deadletter.DeadLetterReader;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
+import io.outboxcdc.admin.internal.read.HoldTables;
+import io.outboxcdc.admin.kafka.TopicScanner;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.topic.HeaderText;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Finds out what becomes of reinserted rows in Kafka. If Kafka cannot be read, the operation continues with a warning. Not thread-safe. */
+public final class Arrivals implements AutoCloseable {
+    /** The reinserted events that were seen in their topics, that became new dead letters, and that wait after one. */
+    public record Counts(long delivered, long deadLettered, long held) {}
+
+    private static final long POLL_MILLIS = 200;
+
+    private static final String COUNT = """
+            SELECT sum(least(expected, events)), sum(least(expected, events + letters) - least(expected, events)),
+                count(*) FILTER (WHERE events + letters = 0 AND %s) FROM awaited""";
+
+    private static final String ANY_DELIVERING =
+            "SELECT bool_or(active AND confirmed_flush_lsn < ?::pg_lsn) IS NOT FALSE FROM pg_replication_slots WHERE slot_name = ANY (?)";
+
+    private final Connection connection;
+    private final OutboxTables outbox;
+    private final EventTopics topics;
+    private final Consumer<String> progress;
+    private final Set<String> routes = new TreeSet<>();
+    private final Map<TopicPartition, Long> next = new HashMap<>();
+    private Optional<Properties> client;
+    private @Nullable TopicScanner scanner;
+
+    public Arrivals(
+            Connection connection,
+            OutboxTables outbox,
+            EventTopics topics,
+            Optional<Properties> client,
+            Consumer<String> progress) {
+        this.connection = connection;
+        this.outbox = outbox;
+        this.topics = topics;
+        this.client = client;
+        this.progress = progress;
+    }
+
+    /** Watches the topics of the aggregate types that a query returns. Returns the compacted ones, if that is known. */
+    public Optional<List<String>> watch(String types) throws SQLException, InterruptedException {
+        connection.setAutoCommit(true);
+        for (MappedTable table : outbox.selected(connection)) {
+            for (String type : Sql.texts(connection, types)) {
+                table.router()
+                        .topicOf(type)
+                        .ifPresent(topic -> routes.addAll(EventTopics.renamed(outbox.pipeline(), topic)));
+            }
+        }
+        Optional<List<String>> names = read(kafka ->
+                kafka.topics().stream().filter(this::isEventTopic).sorted().toList());
+        if (names.isEmpty() || scanner == null) {
+            return Optional.empty();
+        }
+        Map<String, Config> configs = KafkaClients.configs(scanner.admin(), ConfigResource.Type.TOPIC, names.get());
+        List<String> compacted = names.get().stream()
+                .filter(name -> Optional.ofNullable(configs.get(name))
+                        .map(config -> config.get("cleanup.policy"))
+                        .filter(policy -> policy.value().contains("compact"))
+                        .isPresent())
+                .toList();
+        return Optional.of(compacted)
+                .filter(found -> !found.isEmpty() || configs.keySet().containsAll(names.get()));
+    }
+
+    /** Call it before the first row is reinserted. */
+    public void start() throws SQLException {
+        read(this::ranges).orElse(List.of()).forEach(range -> next.put(range.partition(), range.end()));
+    }
+
+    /** Counts until all the ids of a query have arrived, no slot is delivering them, or the time is up. Empty without Kafka. */
+    public Optional<Counts> awaitAll(
+            String ids, Predicate<ConsumerRecord<?, ?>> isOurs, List<String> slots, Duration atMost)
+            throws SQLException, InterruptedException {
+        long start = System.nanoTime();
+        connection.setAutoCommit(true);
+        String position = Sql.text(connection, "SELECT pg_current_wal_insert_lsn()::text");
+        String[] shards = new ShardReader(connection).slots(slots).toArray(String[]::new);
+        Sql.execute(
+                connection,
+                "CREATE TEMPORARY TABLE awaited AS SELECT id, count(*) AS expected, 0 AS events, 0 AS letters FROM ("
+                        + ids
+                        + ") AS given (id) GROUP BY id; CREATE INDEX ON awaited USING hash (id); ANALYZE awaited");
+        HoldTables holds = HoldTables.of(
+                connection,
+                outbox.selected(connection).stream().map(MappedTable::id).toList()::contains,
+                false);
+        String held = holds.isEmpty()
+                ? "false"
+                : "EXISTS (SELECT FROM " + holds.waiting(slots)
+                        + " AS waiting WHERE event_id = id AND reason IS NULL AND NOT releasing)";
+        while (true) {
+            boolean last = Duration.ofNanos(System.nanoTime() - start).compareTo(atMost) >= 0
+                    || !Sql.isTrue(connection, ANY_DELIVERING, position, shards);
+            Optional<Counts> counts = read(kafka -> count(kafka, isOurs, held));
+            if (last
+                    || counts.isEmpty()
+                    || !Sql.isTrue(connection, "EXISTS (SELECT FROM awaited WHERE events + letters < expected)")) {
+                return counts;
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Returns whether the letters could be read. */
+    boolean unresolvedLetters(List<TableId> outboxes, TopicScanner.Batches<DeadLetterReader.Entry> batches)
+            throws SQLException {
+        return read(kafka -> {
+                    new DeadLetterReader(kafka).scan(connection, outboxes, topics.deadLetters(), false, batches);
+                    return true;
+                })
+                .isPresent();
+    }
+
+    @Override
+    public void close() {
+        if (scanner != null) {
+            scanner.close();
+        }
+    }
+
+    private Counts count(TopicScanner kafka, Predicate<ConsumerRecord<?, ?>> isOurs, String held) throws SQLException {
+        List<TopicScanner.Range> ranges = ranges(kafka);
+        kafka.read(ranges, records -> {
+            boolean letters =
+                    records.stream().anyMatch(record -> topics.deadLetters().contains(record.topic()));
+            Sql.execute(
+                    connection,
+                    "UPDATE awaited SET %1$s = %1$s + seen.count FROM (SELECT id, count(*) FROM unnest(?::text[]) AS id GROUP BY id) AS seen WHERE seen.id = awaited.id"
+                            .formatted(letters ? "letters" : "events"),
+                    (Object) records.stream()
+                            .filter(record -> letters || isOurs.test(record))
+                            .flatMap(record -> HeaderText.of(record.headers(), HeaderText.ID).stream())
+                            .filter(id -> id.indexOf(0) < 0)
+                            .toArray(String[]::new));
+        });
+        ranges.forEach(range -> next.put(range.partition(), range.end()));
+        return Sql.first(
+                        connection,
+                        COUNT.formatted(held),
+                        row -> new Counts(row.getLong(1), row.getLong(2), row.getLong(3)))
+                .orElseThrow();
+    }
+
+    private List<TopicScanner.Range> ranges(TopicScanner kafka) {
+        return kafka
+                .partitionRanges(kafka.partitions(
+                        topic -> isEventTopic(topic) || topics.deadLetters().contains(topic)))
+                .stream()
+                .map(range -> range.from(next.getOrDefault(range.partition(), 0L)))
+                .toList();
+    }
+
+    /** Where the routing is not understood, {@code --topics} decides. */
+    private boolean isEventTopic(String topic) {
+        return routes.stream().anyMatch(topics::contains)
+                ? routes.contains(topic)
+                : topics.contains(topic) && !topics.deadLetters().contains(topic);
+    }
+
+    private interface Read<T> {
+        T from(TopicScanner kafka) throws SQLException;
+    }
+
+    private <T> Optional<T> read(Read<T> read) throws SQLException {
+        if (client.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            if (scanner == null) {
+                scanner = TopicScanner.headersOnly(client.get(), false);
+            }
+            return Optional.of(read.from(scanner));
+        } catch (KafkaException e) {
+            progress.accept("warning: continuing without Kafka. " + KafkaClients.failure(client.get(), e));
+            client = Optional.empty();
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.outboxcdc.operations.replay;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.operations.table.MappedTable;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Carries the original order between a {@link ReplayQueue} and the {@link RowOrigins} of its outboxes. */
+final class QueuePositions {
+    private static final String UNRECORDED = "replays > 0 AND restored IS NULL";
+
+    /** A row that was replayed without a record has only its creation time. It joins the commit of the row that was written before it. */
+    private static final String ESTIMATE = """
+            UPDATE %1$s SET first_xact = latest[2]::text::xid, committed = pg_xact_commit_timestamp(latest[2]::text::xid)
+            FROM (SELECT ctid AS at, max(ARRAY[extract(epoch FROM committed), first_xact::text::numeric]) FILTER (WHERE committed > written)
+                    OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY written) AS latest FROM %1$s) AS earlier
+            WHERE ctid = at AND %2$s AND written IS NOT NULL AND extract(epoch FROM committed) < latest[1]""";
+
+    private final Connection connection;
+    private final List<MappedTable> outboxes;
+    private final String queue;
+    private final boolean commitTimes;
+    private final List<Optional<RowOrigins>> origins = new ArrayList<>();
+
+    QueuePositions(Connection connection, List<MappedTable> outboxes, String queue) throws SQLException {
+        this.connection = connection;
+        this.outboxes = outboxes;
+        this.queue = queue;
+        this.commitTimes = Sql.tracksCommitTimes(connection);
+        for (MappedTable outbox : outboxes) {
+            origins.add(RowOrigins.of(connection, outbox));
+        }
+    }
+
+    Optional<RowOrigins> origins(int target) {
+        return origins.get(target);
+    }
+
+    RowOrder order(MappedTable outbox, boolean reduced) {
+        return new RowOrder(outbox, commitTimes, reduced, origins(outboxes.indexOf(outbox)));
+    }
+
+    void restore() throws SQLException {
+        for (int target = 0; target < outboxes.size(); target++) {
+            if (origins(target).isPresent()) {
+                origins(target).get().restore(connection, queue, target, order(outboxes.get(target), false));
+            }
+        }
+        if (commitTimes && Sql.isTrue(connection, "EXISTS (SELECT FROM " + queue + " WHERE " + UNRECORDED + ")")) {
+            Sql.execute(connection, ESTIMATE.formatted(queue, UNRECORDED));
+        }
+    }
+
+    void save() throws SQLException {
+        for (int target = 0; target < outboxes.size(); target++) {
+            if (origins(target).isPresent()) {
+                Sql.execute(
+                        connection,
+                        origins(target)
+                                .get()
+                                .save(
+                                        "DISTINCT ON (row_key) row_key",
+                                        " FROM " + queue + " AS event WHERE restored IS NULL AND target = ?"),
+                        target);
+            }
+        }
+    }
+}

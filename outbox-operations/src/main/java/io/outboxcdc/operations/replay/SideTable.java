@@ -1,0 +1,32 @@
+package io.outboxcdc.operations.replay;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** Creates a bookkeeping table beside an outbox. */
+public final class SideTable {
+    /** Replaces default privileges: the outbox's owner writes, and monitors and the outbox's readers read. */
+    private static final String PRIVILEGES = """
+            WITH given AS (SELECT ?::regclass AS side, ?::regclass AS outbox),
+            acl AS (SELECT oid, relacl FROM pg_class UNION ALL SELECT attrelid, attacl FROM pg_attribute),
+            granted AS (SELECT oid, privilege_type, grantee, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END AS role
+                FROM acl, given, aclexplode(relacl) WHERE oid IN (side, outbox))
+            SELECT format('REVOKE ALL ON %s FROM %s', side, role), 1 FROM granted, given
+                WHERE oid = side AND pg_get_userbyid(grantee) <> current_user
+            UNION SELECT format('GRANT SELECT ON %s TO %s', side, role), 2 FROM granted, given WHERE oid = outbox AND privilege_type = 'SELECT'
+            UNION SELECT format('GRANT SELECT ON %s TO pg_monitor', side), 2 FROM given
+            UNION SELECT format('ALTER TABLE %s OWNER TO %s', side, relowner::regrole), 3 FROM pg_class, given WHERE oid = outbox
+            ORDER BY 2""";
+
+    private SideTable() {}
+
+    public static void create(Connection connection, String script, TableId table, TableId outbox) throws SQLException {
+        Sql.execute(connection, script);
+        for (String statement : Sql.texts(connection, PRIVILEGES, table.sql(), outbox.sql())) {
+            Sql.execute(connection, statement);
+        }
+    }
+}
