@@ -120,12 +120,17 @@ BEGIN
                     USING HINT = 'To publish them, see step 3 of docs/how-to/recover-a-slot.md#without-outboxctl.';
             END IF;
         END IF;
-        IF has_failover THEN
-            EXECUTE 'SELECT pg_create_logical_replication_slot($1, ''pgoutput'', failover => $2)'
-                USING slot, lower(failover_setting) = 'on';
-        ELSE
-            PERFORM pg_create_logical_replication_slot(slot, 'pgoutput');
-        END IF;
+        -- In a subtransaction: decoding concurrent DDL resets PostgreSQL's resource owner, which fails a plain DO block.
+        BEGIN
+            IF has_failover THEN
+                EXECUTE 'SELECT pg_create_logical_replication_slot($1, ''pgoutput'', failover => $2)'
+                    USING slot, lower(failover_setting) = 'on';
+            ELSE
+                PERFORM pg_create_logical_replication_slot(slot, 'pgoutput');
+            END IF;
+        EXCEPTION WHEN OTHERS THEN
+            RAISE;
+        END;
     END LOOP;
 END
 $slot$;

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.DocumentedSql;
 import io.outboxcdc.stack.sql.AppliedScript;
 import io.outboxcdc.stack.sql.OutboxSql;
@@ -13,6 +14,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -133,5 +135,27 @@ class SlotIT extends EachPostgresVersion {
         } catch (SQLException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /** Creating a slot waits for open transactions, and decodes those that start and commit meanwhile. */
+    @Test
+    void itIsCreatedWhileOtherSessionsRunDdl() throws Exception {
+        database.apply();
+        OutboxSql script = OutboxSql.inFolder(TestDatabase.SCRIPTS).only("40_slot.sql");
+        FutureTask<?> creation = new FutureTask<>(() -> database.apply(script.with("outbox.slot_name", "busy")));
+        try (Connection one = database.connect();
+                Connection other = database.connect()) {
+            List<Connection> writers = List.of(one, other);
+            Sql.execute(one, "BEGIN; DO $$BEGIN PERFORM txid_current(); END$$");
+            new Thread(creation).start();
+            for (int turn = 1; !creation.isDone(); turn++) {
+                Sql.execute(writers.get(turn % 2), "BEGIN; DO $$BEGIN PERFORM txid_current(), pg_sleep(0.1); END$$");
+                database.runAs("postgres", "CREATE TABLE t" + turn + " ()");
+                Sql.execute(writers.get((turn + 1) % 2), "COMMIT");
+            }
+        }
+        creation.get();
+
+        assertThat(database.query(SLOTS)).contains("busy");
     }
 }
