@@ -28,12 +28,13 @@ class RepairModelIT extends OperatedPipeline {
     void kafkaMatchesTheModelAfterEveryStep() throws Exception {
         long first = Long.getLong("repair.seed", 1);
         long end = first + Long.getLong("repair.sequences", 4);
+        List<Layout> layouts = List.of(Layout.values());
         ExecutorService threads = Executors.newCachedThreadPool();
         List<Executable> results = new ArrayList<>();
         try {
-            for (Layout layout : Layout.values()) {
+            for (Layout layout : layouts) {
                 Queue<Long> seeds = new ConcurrentLinkedQueue<>(LongStream.range(first, end)
-                        .filter(seed -> Layout.values()[Math.floorMod(seed, Layout.values().length)] == layout)
+                        .filter(seed -> layouts.get(Math.floorMod(seed, layouts.size())) == layout)
                         .boxed()
                         .toList());
                 for (int n = Math.min(seeds.size(), Integer.getInteger("repair.pipelines", 1)); n > 0; n--) {

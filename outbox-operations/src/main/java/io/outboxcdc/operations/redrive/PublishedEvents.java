@@ -140,7 +140,7 @@ record PublishedEvents(LetterSource source) {
         }
         return router.topicOf(type).filter(topic -> !type.isBlank() && topic.matches("[\\w.-]{1,249}")).stream()
                 .flatMap(topic -> EventTopics.renamed(source.outbox().pipeline(), topic).stream())
-                .map(topic -> source.topics().contains(topic) ? topic : "")
+                .map(topic -> source.topics().contains(topic) && !topic.contains("*") ? topic : "")
                 .toList();
     }
 

@@ -183,7 +183,7 @@ public final class Arrivals implements AutoCloseable {
 
     /** Where the routing is not understood, {@code --topics} decides. */
     private boolean isEventTopic(String topic) {
-        return routes.stream().anyMatch(topics::contains)
+        return routes.stream().anyMatch(topics::contains) && routes.stream().noneMatch(route -> route.contains("*"))
                 ? routes.contains(topic)
                 : topics.contains(topic) && !topics.deadLetters().contains(topic);
     }
