@@ -196,9 +196,8 @@ final class RepairPipeline implements AutoCloseable {
         AtomicBoolean interrupted = new AtomicBoolean();
         PrintWriter progress = new PrintWriter(text) {
             @Override
-            public void println(String message) {
-                super.println(message);
-                if (interruptAt.filter(message::startsWith).isPresent() && !interrupted.getAndSet(true)) {
+            public void flush() {
+                if (interruptAt.filter(step -> text.toString().contains("\n" + step)).isPresent() && !interrupted.getAndSet(true)) {
                     throw new CancellationException();
                 }
             }
