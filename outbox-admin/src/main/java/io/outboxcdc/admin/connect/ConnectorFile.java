@@ -5,13 +5,14 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * A connector's configuration as people keep it: the settings alone, as {@code PUT /connectors/{name}/config} takes them, or
- * {@code {"name": ..., "config": {...}}}, as {@code POST /connectors} does.
+ * A connector's configuration: JSON as Connect's REST API takes it, a Strimzi {@code KafkaConnector}, or properties.
  *
  * @param name empty when the file names none
  * @param settings sorted by name
@@ -20,13 +21,56 @@ public record ConnectorFile(Optional<String> name, Map<String, String> settings)
 
     private static final String NAME = "name";
 
+    /** All connectors of a file, and whether Strimzi's operator is meant to deploy them. */
+    public record Contents(List<ConnectorFile> connectors, boolean strimzi) {}
+
     /**
      * Reads the text of a file.
      *
      * @throws IllegalArgumentException if it is something else; the message quotes nothing of it, since secrets may be there
      */
     public static ConnectorFile parse(String text) {
-        JsonNode json = ConnectorJson.parse(text);
+        List<ConnectorFile> all = parseAll(text).connectors();
+        if (all.size() > 1) {
+            throw new IllegalArgumentException("it has " + all.size() + " connectors; use one connector per file");
+        }
+        return all.get(0);
+    }
+
+    /** Like {@link #parse}, for a manifest that may have several connectors. */
+    public static Contents parseAll(String text) {
+        List<JsonNode> documents = documents(text);
+        boolean strimzi = documents.stream().anyMatch(document -> document.has("kind"));
+        List<ConnectorFile> connectors = documents.stream()
+                .flatMap(document -> strimzi ? ConnectorYaml.connectors(document) : Stream.of(document))
+                .map(ConnectorFile::of)
+                .toList();
+        if (connectors.isEmpty()) {
+            throw new IllegalArgumentException(
+                    strimzi
+                            ? "no resource has kind: KafkaConnector"
+                            : "expected a JSON object of settings, a KafkaConnector resource, or key=value lines");
+        }
+        return new Contents(connectors, strimzi);
+    }
+
+    /** The content decides the format, because the file may be a pipe. */
+    private static List<JsonNode> documents(String text) {
+        String first = text.lines()
+                .map(String::strip)
+                .filter(line -> !line.matches("([#!].*)?"))
+                .findFirst()
+                .orElse("");
+        if (first.startsWith("```")) {
+            throw new IllegalArgumentException("remove the Markdown code fence");
+        }
+        if (first.matches("[\\w.-]+\\s*=.*")) {
+            return List.of(ConnectorProperties.parse(text));
+        }
+        return first.matches("[{\\[/].*") ? List.of(ConnectorJson.parse(text)) : ConnectorYaml.documents(text);
+    }
+
+    private static ConnectorFile of(JsonNode json) {
         JsonNode config = json.path("config").isObject() ? json.path("config") : json;
         if (!config.isObject()) {
             throw new IllegalArgumentException("expected a JSON object of settings");
@@ -43,6 +87,9 @@ public record ConnectorFile(Optional<String> name, Map<String, String> settings)
         }
         Optional<String> inside = Optional.ofNullable(settings.remove(NAME));
         Optional<String> outside = Optional.ofNullable(json.path(NAME).textValue());
+        if (outside.filter(String::isBlank).isPresent()) {
+            throw new IllegalArgumentException("the name is empty");
+        }
         return new ConnectorFile(outside.or(() -> inside), Collections.unmodifiableMap(settings));
     }
 

@@ -5,8 +5,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -79,5 +85,58 @@ class ConnectorFileTest {
                 .isThrownBy(() -> ConnectorFile.parse(text))
                 .satisfies(
                         refusal -> assertThat(refusal.getMessage()).isNotEmpty().doesNotContain("hunter2"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"outbox-connector", "outbox-connector-at-least-once", "outbox-connector-table-free"})
+    void strimziAndPropertiesGiveTheSettingsOfTheJsonFile(String name) throws IOException {
+        Path folder = Path.of("..", "connector-configs");
+        ConnectorFile json = ConnectorFile.parse(Files.readString(folder.resolve(name + ".json")));
+        Properties properties = new Properties();
+        properties.putAll(json.settings());
+        StringWriter text = new StringWriter();
+        properties.store(text, "a comment");
+
+        assertThat(ConnectorFile.parse(text.toString())).isEqualTo(json);
+        assertThat(ConnectorFile.parse(Files.readString(folder.resolve("strimzi/connectors/" + name + ".yml"))))
+                .isEqualTo(new ConnectorFile(Optional.of("outbox"), json.settings()));
+    }
+
+    @Test
+    void aManifestMayHaveOtherResourcesAndSeveralConnectors() {
+        String connector = "{kind: KafkaConnector, metadata: {name: %s}, spec: {class: C, config: {v: 1.10}}}";
+        String manifest = "---\nkind: Secret\n---\n" + connector.formatted("a") + "\n---\nkind: List\nitems: ["
+                + connector.formatted("b") + "]\n---\n";
+        Map<String, String> settings = Map.of("connector.class", "C", "v", "1.10");
+
+        assertThat(ConnectorFile.parseAll(manifest))
+                .isEqualTo(new ConnectorFile.Contents(
+                        List.of(
+                                new ConnectorFile(Optional.of("a"), settings),
+                                new ConnectorFile(Optional.of("b"), settings)),
+                        true));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ConnectorFile.parse(manifest))
+                .withMessageContaining("2 connectors");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        a: 1;b: hunter2: x   | line 2
+        a: hunter2;a: b      | duplicate key
+        a=hunter2;a=b        | duplicate key
+        a="hunter2"          | quotes
+            name=;a=hunter2      | name is empty
+            ```;a: hunter2       | code fence
+            a: &x hunter2;b: *x  | aliases
+        a: {{ hunter2 }}     | template
+        kind: KafkaConnect   | KafkaConnector
+        kind: KafkaConnector | spec.config
+        """)
+    void mistakesInYamlAndPropertiesAreNamed(String lines, String cause) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ConnectorFile.parse(lines.replace(';', '\n')))
+                .withMessageContaining(cause)
+                .withMessageNotContaining("hunter2");
     }
 }
