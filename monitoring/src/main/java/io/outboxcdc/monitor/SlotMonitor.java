@@ -221,11 +221,12 @@ public final class SlotMonitor implements AutoCloseable {
                         .anyMatch(
                                 alert -> alert.rule() == rule && alert.labels().equals(labels)));
         view = view.after(
-                snapshot,
-                measurements,
-                alerts,
-                HealthReport.of(snapshot, unresolved.backlogs(), conditions),
-                Histories.of(sampler.histories()).with(trends.after(snapshot)));
+                        snapshot,
+                        measurements,
+                        alerts,
+                        HealthReport.of(snapshot, unresolved.backlogs(), conditions),
+                        Histories.of(sampler.histories()).with(trends.after(snapshot)))
+                .withParked(unresolved.parkedInboxes());
         dispatchers.forEach(dispatcher -> dispatcher.take(alerts));
         if (Duration.between(savedAt, now).abs().compareTo(SAVE_EVERY) >= 0) {
             save(now);

@@ -46,7 +46,7 @@ public final class PipelineArguments {
             names = "--connector-config",
             paramLabel = "FILE",
             description =
-                    "Read that configuration from a JSON file instead. Without either, the shipped configuration applies.")
+                    "Read that configuration from a JSON, Strimzi YAML or properties file instead. Without either, the shipped configuration applies.")
     private @Nullable Path file;
 
     /** Empty when no configuration was given. */

@@ -54,6 +54,10 @@ public final class TopicArguments {
         }
     }
 
+    public boolean namesDeadLetterTopic() {
+        return deadLetterTopic != null;
+    }
+
     private void requireResolved(Optional<Pipeline> connector, String option, String flag) {
         for (Router router : connector.map(Pipeline::routers).orElse(List.of())) {
             if (router.options().isReference(option)) {

@@ -2,12 +2,15 @@ package io.outboxcdc.cli.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.admin.internal.health.CommandHints;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The {@code --output} option of a command whose result is lines of text or one JSON object. */
@@ -35,8 +38,15 @@ public final class CommandOutput {
     }
 
     public void say(String line) {
-        text().println(TerminalText.line(line));
+        text().println(TerminalText.line(hints(command).complete(line)));
         text().flush();
+    }
+
+    /** Passes the options of a running command on to the commands that it suggests. */
+    public static CommandHints hints(CommandSpec running) {
+        Map<String, List<String>> given = new HashMap<>();
+        running.options().forEach(option -> given.put(option.longestName(), option.originalStringValues()));
+        return new CommandHints(given);
     }
 
     /** Sets a member of the JSON result. */

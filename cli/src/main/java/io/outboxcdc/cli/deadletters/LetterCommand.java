@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.Callable;
 
 /** The options and connections that all dead-letter commands share. */
@@ -75,11 +76,16 @@ abstract class LetterCommand implements Callable<Integer> {
         OutboxTables outbox = new OutboxTables(pipeline.read(), tables);
         EventTopics names = topics.topics(outbox.connector());
         if (names.deadLetters().isEmpty()) {
+            Optional<String> doubt = doubt(outbox, Set.of());
+            if (doubt.isPresent()) {
+                output.say("Cannot read the dead letters: " + doubt.get() + ". Run outboxctl doctor.");
+                return output.finish("undecided", 4);
+            }
             output.say("The connector has no dead-letter topic. To read a former one, pass --dead-letter-topic.");
             return output.finish("nothing-to-do", 0);
         }
         try (Connection connection = address.connect()) {
-            List<MappedTable> selected = outbox.selected(connection);
+            List<MappedTable> selected = tables(outbox, connection);
             KafkaClients.check(client);
             try (TopicScanner scanner = new TopicScanner(client)) {
                 return run(new LetterSource(
@@ -87,7 +93,7 @@ abstract class LetterCommand implements Callable<Integer> {
                         scanner,
                         outbox,
                         selected,
-                        names,
+                        names.expanded(scanner.topics()),
                         new ProgressLog(command.commandLine().getErr())));
             }
         } catch (Corrections.InvalidException e) {
@@ -102,6 +108,17 @@ abstract class LetterCommand implements Callable<Integer> {
     Arrivals arrivals(LetterSource source) {
         return new Arrivals(
                 source.connection(), source.outbox(), source.topics(), Optional.of(kafka.client()), output::say);
+    }
+
+    List<MappedTable> tables(OutboxTables outbox, Connection connection) throws SQLException {
+        return outbox.selected(connection);
+    }
+
+    /** Why the topics that are read may lack dead letters. */
+    Optional<String> doubt(OutboxTables outbox, Set<String> existingTopics) {
+        return topics.namesDeadLetterTopic()
+                ? Optional.empty()
+                : outbox.pipeline().chain().deadLetterDoubt(existingTopics);
     }
 
     /** Prints the selection, and returns its size. */

@@ -1,15 +1,21 @@
 package io.outboxcdc.cli.deadletters;
 
+import io.outboxcdc.admin.deadletter.DeadLetterReader;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.console.ListLimit;
 import io.outboxcdc.operations.redrive.LetterSource;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.OutboxTables;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -18,7 +24,13 @@ import java.util.concurrent.atomic.AtomicLong;
         name = "list",
         description = "Lists unresolved dead letters, oldest first, and counts them by reason. Shows no payload.",
         footer = {"Example:", "  outboxctl deadletters list --reason TYPE_NOT_ALLOWED"},
-        exitCodeList = {"0:none is unresolved", "1:could not check", "2:invalid arguments", "3:some are unresolved"})
+        exitCodeList = {
+            "0:none is unresolved",
+            "1:could not check",
+            "2:invalid arguments",
+            "3:some are unresolved",
+            "4:none found, but a transform may send them elsewhere"
+        })
 final class ListLettersCommand extends LetterCommand {
 
     @Mixin
@@ -36,22 +48,30 @@ final class ListLettersCommand extends LetterCommand {
     }
 
     @Override
+    List<MappedTable> tables(OutboxTables outbox, Connection connection) throws SQLException {
+        return outbox.selectedIfAny(connection);
+    }
+
+    @Override
     int run(LetterSource source) throws SQLException {
         List<LetterView> letters = new ArrayList<>();
         Map<String, Long> reasons = new TreeMap<>();
         AtomicLong matched = new AtomicLong();
-        source.scan(
-                includeResolved,
-                batch -> batch.stream()
-                        .filter(entry -> selection.matches(entry.letter()))
-                        .forEach(entry -> {
-                            if (entry.unresolved()) {
-                                reasons.merge(entry.letter().reason(), 1L, Long::sum);
-                            }
-                            if (matched.incrementAndGet() <= limit.value()) {
-                                letters.add(LetterView.of(entry));
-                            }
-                        }));
+        DeadLetterReader reader = new DeadLetterReader(source.kafka());
+        // The letter of a logical message belongs to the first outbox, which need not exist.
+        List<TableId> outboxes = source.tables().isEmpty() ? List.of(OutboxTables.DEFAULT_TABLE) : source.tableIds();
+        AtomicLong read = new AtomicLong();
+        reader.scan(source.connection(), outboxes, source.topics().deadLetters(), includeResolved, batch -> {
+            source.progress().say(read.addAndGet(batch.size()) + " dead letters read");
+            batch.stream().filter(entry -> selection.matches(entry.letter())).forEach(entry -> {
+                if (entry.unresolved()) {
+                    reasons.merge(entry.letter().reason(), 1L, Long::sum);
+                }
+                if (matched.incrementAndGet() <= limit.value()) {
+                    letters.add(LetterView.of(entry));
+                }
+            });
+        });
         long unresolved = reasons.values().stream().mapToLong(Long::longValue).sum();
         output.put("unresolved", unresolved);
         output.put("reasons", reasons);
@@ -60,8 +80,22 @@ final class ListLettersCommand extends LetterCommand {
             output.say(LetterView.HEADINGS);
         }
         limit.print(output, letters.stream().map(LetterView::line).toList(), matched.get());
-        output.say("Unresolved dead letters " + source.scope() + ": " + unresolved);
+
+        output.say("Unresolved dead letters "
+                + (source.tables().isEmpty()
+                        ? "in " + String.join(", ", source.topics().deadLetters())
+                        : source.scope())
+                + ": " + unresolved);
         reasons.forEach((reason, count) -> output.say("  " + reason + ": " + count));
+        output.put("other_tables", reader.otherTables());
+        if (!reader.otherTables().isEmpty()) {
+            output.say("Skipped the letters of other tables: " + String.join(", ", reader.otherTables()) + ".");
+        }
+        Optional<String> doubt = doubt(source.outbox(), source.kafka().topics());
+        doubt.ifPresent(reason -> output.say("There may be other dead letters: " + reason + "."));
+        if (unresolved == 0 && doubt.isPresent()) {
+            return output.finish("undecided", 4);
+        }
         return unresolved == 0 ? output.finish("clean", 0) : output.finish("unresolved", 3);
     }
 }

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.admin.connect.Poll;
+import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectArgument;
@@ -49,7 +50,7 @@ public final class DeployCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "FILE",
-            description = "The configuration, as PUT /connectors/NAME/config or POST /connectors take it.")
+            description = "The configuration: JSON, properties or, with --dry-run, a Strimzi KafkaConnector.")
     private Path firstFile = Path.of("");
 
     @Parameters(
@@ -107,6 +108,7 @@ public final class DeployCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         List<DeploymentRequest> all = Stream.concat(Stream.of(firstFile), moreFiles.stream())
+                .flatMap(file -> read(file).stream())
                 .map(this::request)
                 .toList();
         if (all.stream().map(DeploymentRequest::name).distinct().count() < all.size()) {
@@ -136,8 +138,7 @@ public final class DeployCommand implements Callable<Integer> {
         return 0;
     }
 
-    private DeploymentRequest request(Path file) {
-        ConnectorFile read = read(file);
+    private DeploymentRequest request(ConnectorFile read) {
         return new DeploymentRequest(
                 Optional.ofNullable(connector).or(read::name).orElse("outbox"),
                 read.settings(),
@@ -225,7 +226,7 @@ public final class DeployCommand implements Callable<Integer> {
         PrintWriter out = command.commandLine().getOut();
         problems.stream()
                 .filter(problem -> !problem.blocksDeployment())
-                .forEach(problem -> out.println("  note  " + problem));
+                .forEach(problem -> out.println("  note  " + describe(request, problem)));
         if (!limits.isEmpty()) {
             out.println("  " + limits);
         }
@@ -233,9 +234,15 @@ public final class DeployCommand implements Callable<Integer> {
         refuse(request, problems);
     }
 
-    private ConnectorFile read(Path file) {
+    private List<ConnectorFile> read(Path file) {
         try {
-            return ConnectorFile.parse(TextFile.read(file));
+            ConnectorFile.Contents contents = ConnectorFile.parseAll(TextFile.read(file));
+            if (contents.strimzi() && !dryRun) {
+                throw new CommandFailure(
+                        file
+                                + " is a Strimzi resource, and its operator reverts changes made through the REST API. Check it with --dry-run, then deploy it with kubectl apply.");
+            }
+            return contents.connectors();
         } catch (IOException e) {
             throw new ParameterException(
                     command.commandLine(), "the file " + file + " cannot be read: " + e.getMessage());
@@ -253,12 +260,18 @@ public final class DeployCommand implements Callable<Integer> {
         }
     }
 
+    private static String describe(DeploymentRequest request, Finding finding) {
+        return CommandHints.ofConnector(request.name()).complete(finding.toString());
+    }
+
     private static void refuse(DeploymentRequest request, List<Finding> problems) {
         List<Finding> refusals =
                 problems.stream().filter(Finding::blocksDeployment).toList();
         if (!refusals.isEmpty()) {
             throw new CommandFailure("connector " + request.name() + " is not deployed:\n"
-                    + refusals.stream().map(problem -> "  " + problem).collect(Collectors.joining("\n")));
+                    + refusals.stream()
+                            .map(problem -> "  " + describe(request, problem))
+                            .collect(Collectors.joining("\n")));
         }
     }
 }

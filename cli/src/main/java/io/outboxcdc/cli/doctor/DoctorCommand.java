@@ -60,7 +60,8 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(
             names = "--connector-config",
             paramLabel = "FILE",
-            description = "Read the configuration from a JSON file, and do not contact Kafka Connect.")
+            description =
+                    "Read the configuration from a JSON, Strimzi YAML or properties file, and do not contact Kafka Connect.")
     private @Nullable Path file;
 
     @Mixin

@@ -37,7 +37,7 @@ import java.util.concurrent.Callable;
             "0:delivered",
             "1:could not check",
             "2:invalid arguments",
-            "3:lost, dead-lettered or discarded",
+            "3:lost, dead-lettered, discarded or filtered",
             "4:held, pending or unknown"
         })
 public final class FindCommand implements Callable<Integer> {
@@ -80,7 +80,7 @@ public final class FindCommand implements Callable<Integer> {
         output.put("records", trace.records());
         output.put("notes", result.notes());
         if (!output.isJson()) {
-            output.say(("Event " + id + " is " + status.text() + ". " + status.explanation).strip());
+            output.say(("Event " + id + " is " + status.text() + ". " + trace.explain(status)).strip());
             for (RecordView record : trace.records()) {
                 output.say("  topic %s, partition %s, offset %s, at %s"
                         .formatted(record.topic(), record.partition(), record.offset(), record.timestamp()));

@@ -2,6 +2,7 @@ package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.operations.ProgressLog;
@@ -95,7 +96,8 @@ public final class VerifyCommand implements Callable<Integer> {
     private VerifyResult verify(VerifyOptions options, ProgressLog progress, FindingSink sink)
             throws InterruptedException {
         return new Verification(options, progress, sink)
-                .run(options.tables().connector().isPresent() ? arguments.divergences() : List.of());
+                .run(options.tables().connector().isPresent() ? arguments.divergences() : List.of())
+                .mapNotes(CommandOutput.hints(command)::complete);
     }
 
     /** Before the comparison, which may take long, and whose result would be gone; when it fails, an earlier result must not pass for its own. */

@@ -72,6 +72,15 @@ class DeployCommandTest {
         assertThat(deploy(file, "--dry-run", "--wait", wait)).as("%s", err).isZero();
     }
 
+    @Test
+    void aStrimziResourceIsCheckedButLeftToItsOperator() {
+        Path resource = SHIPPED.resolveSibling("strimzi/connectors/outbox-connector.yml");
+
+        assertThat(deploy(resource, "--dry-run")).as("%s", err).isZero();
+        assertThat(deploy(resource)).isOne();
+        assertThat(err.toString()).contains("kubectl apply");
+    }
+
     private int deploy(Path file, String... more) {
         String[] arguments = new String[more.length + 2];
         arguments[0] = "deploy";

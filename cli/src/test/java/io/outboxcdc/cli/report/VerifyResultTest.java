@@ -51,7 +51,7 @@ class VerifyResultTest {
     void anUndecidedReportSaysWhy() {
         assertThat(report(result(0, true, Map.of()))).contains("but there is no row to compare.");
         assertThat(report(result(Map.of(Kind.NOT_RETAINED, 1L))))
-                .contains("but rows are older than what the topics hold.");
+                .contains("but rows are older than what the topics hold, or could not be looked up");
         assertThat(report(result(1, false, Map.of(Kind.ON_THE_WAY, 1L))))
                 .contains("but rows may still be on the way, and the check is incomplete");
     }

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.client.inbox.Inbox;
@@ -122,6 +123,8 @@ class InboxCommandsIT extends EachPostgresVersion {
                     .ignoreExceptions()
                     .until(() -> page(monitor, "api/detail").contains("OutboxInboxParked"));
             assertThat(page(monitor, "metrics")).contains("outbox_slot_inbox_parked_messages{database=\"test\"} 1");
+            assertThat(new ObjectMapper().readTree(page(monitor, "api/detail")).findValuesAsText("command"))
+                    .contains("outboxctl inbox list --table '\"public\".\"Mail In\"'");
             assertThat(inbox(2, "list")).contains(table.sql());
 
             inbox(0, "retry --all --yes --table=public.\"Mail In\"");

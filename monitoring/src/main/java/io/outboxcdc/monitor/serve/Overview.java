@@ -1,12 +1,14 @@
 package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.health.Health;
 import io.outboxcdc.admin.internal.health.Stage;
 import io.outboxcdc.admin.internal.metric.Measurement;
 import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.monitor.alert.Alert;
 
 import java.util.List;
@@ -31,24 +33,58 @@ record Overview(View view) {
         Optional<SlotStatus> slot = slotOf(alert);
         Optional<String> name =
                 slot.flatMap(found -> found.expected().connector()).map(ExpectedSlot.ConnectorRef::name);
-        String connector = name.filter(given -> !given.equals("outbox"))
-                .map(given -> " --connector '" + given.replace("'", "'\\''") + "'")
-                .orElse("");
+
         boolean paused = slot.filter(found -> Stage.slot(found.finding()).health() != Health.FAILING)
                 .flatMap(found -> found.observation().connectorFacts())
                 .filter(found -> found.state().equals("PAUSED"))
                 .isPresent();
-        return switch (alert.rule()) {
+        String command = switch (alert.rule()) {
             case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED, AGGREGATES_HELD ->
-                "outboxctl deadletters list" + connector;
-            case INBOX_PARKED -> "outboxctl inbox list";
-            case PARTITIONS_SHORT, PARTITIONS_END_SOON, UPKEEP_FAILING -> "outboxctl maintain";
-            case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, EVENTS_OWED -> "outboxctl slot recover --dry-run" + connector;
+                "outboxctl deadletters list";
+            case INBOX_PARKED ->
+                forEach("outboxctl inbox list", view.parkedInboxes().getOrDefault(alert.group(), List.of()).stream());
+            case PARTITIONS_SHORT, PARTITIONS_END_SOON, UPKEEP_FAILING ->
+                forEach("outboxctl maintain", concerned(alert).map(Overview::outbox));
+            case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, EVENTS_OWED -> "outboxctl slot recover --dry-run";
             default ->
                 paused
                         ? "curl -X PUT \"${CONNECT_URL%/}" + ConnectClient.path(name.orElseThrow()) + "/resume\""
-                        : "outboxctl doctor" + connector;
+                        : "outboxctl doctor";
         };
+        return concerned(alert)
+                .findFirst()
+                .map(found -> CommandHints.of(found.expected()).complete(command))
+                .orElse(command);
+    }
+
+    /** The alert's slot, or else all slots of its database or Connect cluster. */
+    private Stream<SlotStatus> concerned(Alert alert) {
+        return slotOf(alert)
+                .map(Stream::of)
+                .orElseGet(() -> view.snapshot().slots().stream()
+                        .filter(slot -> alert.labels().containsKey("database")
+                                ? slot.expected().database().equals(alert.group())
+                                : slot.expected()
+                                        .connector()
+                                        .filter(connector -> connector.cluster().equals(alert.group()))
+                                        .isPresent()));
+    }
+
+    private static TableId outbox(SlotStatus slot) {
+        return slot.observation()
+                .publication()
+                .map(facts -> facts.tables(slot.expected()).get(0))
+                .orElse(slot.expected().tableId());
+    }
+
+    private static String forEach(String command, Stream<TableId> tables) {
+        return tables.distinct()
+                .map(table -> command
+                        + CommandHints.option(
+                                "--table",
+                                table.toString().matches("[a-z_]+\\.[a-z_]+") ? table.toString() : table.sql()))
+                .reduce((one, other) -> one + "; " + other)
+                .orElse(command);
     }
 
     String subject(Alert alert) {

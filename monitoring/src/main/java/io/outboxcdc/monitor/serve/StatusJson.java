@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.metric.Measurement;
 import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
@@ -115,7 +116,9 @@ final class StatusJson {
         for (SlotStatus slot : view.snapshot().slots()) {
             ObjectNode json = slot(slots.addObject(), view, slot);
             json.put("since", slot.since().toEpochMilli());
-            json.put("next", slot.finding().next());
+            json.put(
+                    "next",
+                    CommandHints.of(slot.expected()).complete(slot.finding().next()));
             json.put("lag_at_least", slot.measures().lag().atLeast());
             json.put(
                     "eta_event",

@@ -30,13 +30,25 @@ public record Catalog(
      * @param operations any of insert, update, delete and truncate
      * @param tables the names of its tables; empty when it publishes a whole schema or database
      * @param youngerThanSlot whether it was created or altered after the slot's position
+     * @param ageUnknown whether other slots of the server make that impossible to tell
      */
     public record Publication(
             long oid,
             List<String> operations,
             boolean viaRoot,
             Optional<Set<String>> tables,
-            boolean youngerThanSlot) {}
+            boolean youngerThanSlot,
+            boolean ageUnknown) {
+
+        public Publication(
+                long oid,
+                List<String> operations,
+                boolean viaRoot,
+                Optional<Set<String>> tables,
+                boolean youngerThanSlot) {
+            this(oid, operations, viaRoot, tables, youngerThanSlot, false);
+        }
+    }
 
     /** The connector's login. */
     public record Role(boolean canLogIn, boolean canReplicate) {}

@@ -36,17 +36,21 @@ public final class CatalogReader {
         List<CatalogTable> tables = tables(selection);
         String slot = pipeline.slot().orElse("");
         String role = pipeline.role().orElse("");
+        Optional<Publication> publication = queries.first(
+                with + CatalogSql.PUBLICATION,
+                CatalogReader::publication,
+                pipeline.publication().orElse(""),
+                slot);
+        if (publication.filter(Publication::youngerThanSlot).isPresent()) {
+            publication = Optional.of(PublicationAge.review(publication.get(), queries, slot, tables));
+        }
         return new Catalog(
                 queries.connection().getCatalog(),
                 queries.list("SHOW server_encoding", row -> row.getString(1)).get(0),
                 server(),
                 tables,
                 selection.missing(tables),
-                queries.first(
-                        with + CatalogSql.PUBLICATION,
-                        CatalogReader::publication,
-                        pipeline.publication().orElse(""),
-                        slot),
+                publication,
                 slot(slot),
                 queries.first(CatalogSql.ROLE, row -> new Role(row.getBoolean(1), row.getBoolean(2)), role),
                 new ShardReader(queries.connection())

@@ -41,7 +41,11 @@ final class CaptureChecks {
     }
 
     static void excluded(Pipeline pipeline, TableId table, Findings out) {
-        Optional<String> filter = pipeline.excludedBy(table);
+        Optional<String> filter = pipeline.excludedBy(table)
+                .or(() -> pipeline.routers().stream()
+                        .flatMap(router -> pipeline.chain().tableFilter(router, table).stream())
+                        .map(alias -> "transforms." + alias + ".predicate")
+                        .findFirst());
         String effect = filter.isPresent() ? " is left out, so its rows are skipped" : " bypasses the router";
         filter.or(() -> pipeline.routers().stream().findFirst().map(CaptureChecks::tableFilter))
                 .ifPresent(key -> {

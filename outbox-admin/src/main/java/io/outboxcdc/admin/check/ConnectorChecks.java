@@ -32,7 +32,8 @@ final class ConnectorChecks {
                 .orElse(true);
         if (pipeline.settings().text(query).isEmpty()) {
             out.warn(query, "no " + query + ": " + effect, SettingChecks.COPY);
-        } else if (!pipeline.sendsHeartbeats()) {
+        } else if (!pipeline.sendsHeartbeats()
+                && pipeline.chain().heartbeatFilter().isEmpty()) {
             out.warn("heartbeat.interval.ms", "no heartbeat.interval.ms: " + effect, SettingChecks.COPY);
         } else if (!published && !pipeline.heartbeatMentions(MESSAGE)) {
             out.warn(query, query + " writes to no table of the slot's publication: " + effect, SettingChecks.COPY);

@@ -41,6 +41,12 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
             String problem = label() + " publishes " + publication.operations() + ", but only inserts become events";
             out.info("PUBLICATION_BEYOND_INSERTS", problem, "If nothing else needs the others, " + insertsOnly);
         }
+        if (publication.ageUnknown()) {
+            out.info(
+                    "NOT_CHECKED",
+                    "cannot tell whether " + label() + " is older than its slot",
+                    "If you created the slot first, run outboxctl verify.");
+        }
         if (publication.youngerThanSlot()) {
             out.warn(
                     "PUBLICATION_AFTER_SLOT",

@@ -71,12 +71,17 @@ record SettingChecks(Pipeline pipeline, Findings out) {
         }
         if (pipeline.takesSnapshot()) {
             boolean drops = pipeline.routers().stream().anyMatch(Router::dropsSnapshot);
+            // OutboxConnector streams from the slot after a snapshot, and Debezium from the snapshot's position.
+            boolean loses = drops && !pipeline.usesOutboxConnector();
             String effect = drops
-                    ? " and snapshot.events=drop: rows that the slot held before are lost"
+                    ? " and snapshot.events=drop: "
+                            + (loses
+                                    ? "rows that the slot held before are lost"
+                                    : "the snapshot reads every row and publishes none")
                     : ": without a stored offset, existing rows are published again";
             String problem = "snapshot.mode=" + settings.keyword("snapshot.mode", "initial") + effect;
             out.errorIf(
-                    drops, "snapshot.mode", problem, "Set it to no_data, so that the connector starts at the slot.");
+                    loses, "snapshot.mode", problem, "Set it to no_data, so that the connector starts at the slot.");
         }
         String messages = "message.prefix.include.list";
         if (settings.text(messages)

@@ -3,6 +3,7 @@ package io.outboxcdc.admin.check;
 import io.outboxcdc.admin.kafka.KafkaCluster;
 import io.outboxcdc.admin.kafka.KafkaCluster.Topic;
 import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
 
@@ -31,7 +32,7 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
         names.addAll(pipeline.deadLetterTopics());
         pipeline.heartbeatTopic().ifPresent(names::add);
         // Stands for the topic of any aggregate type that has not occurred yet.
-        pipeline.routers().forEach(router -> router.topicOf("*").ifPresent(names::add));
+        names.addAll(pipeline.chain().usualEventTopics());
         names.removeIf(name -> !pipeline.writes(name) && !name.contains("*"));
         boolean creates = kafka.brokerSettings().flag("auto.create.topics.enable", true)
                 || pipeline.settings().text("topic.creation.default.partitions").isPresent();
@@ -52,9 +53,9 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
     }
 
     private void check(int brokers) {
-        boolean deadLetters = pipeline.deadLetterTopics().contains(name);
+        boolean deadLetters = Destination.matches(pipeline.deadLetterTopics(), name);
         boolean heartbeats = pipeline.heartbeatTopic().equals(Optional.of(name));
-        boolean events = pipeline.isEventTopic(name) || name.contains("*");
+        boolean events = pipeline.isEventTopic(name) || (name.contains("*") && !deadLetters && !heartbeats);
         replication(brokers, heartbeats);
         size(events || deadLetters);
         timestamps(events && pipeline.routers().stream().anyMatch(router -> router.requires(ColumnRole.TIMESTAMP)));

@@ -59,7 +59,7 @@ public record DeadLetter(ConsumerRecord<?, ?> record) {
     }
 
     /** Only the message names the table. The id before it can contain any text. */
-    private Optional<String> table() {
+    Optional<String> table() {
         String id = id();
         String prefix = reason() + ": row " + id.substring(0, Math.min(id.length(), ID_CHARACTERS_IN_MESSAGE));
         String message = message();

@@ -13,13 +13,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /** Reads the dead letters of a pipeline together with their state. Changes nothing. Not thread-safe. */
 public final class DeadLetterReader {
 
     private static final String UNRESOLVED = "unresolved";
+    private static final int MAX_OTHER_TABLES = 10;
 
     /** A letter, and what the journal of its outbox says about it. */
     public record Entry(DeadLetter letter, TableId outbox, String topicId, String state) {
@@ -34,6 +37,7 @@ public final class DeadLetterReader {
     private record Counted(long end, Map<String, Long> reasons) {}
 
     private final TopicScanner kafka;
+    private final Set<String> otherTables = new TreeSet<>();
     private Map<Tail, Counted> counted = Map.of();
 
     public DeadLetterReader(TopicScanner kafka) {
@@ -87,6 +91,17 @@ public final class DeadLetterReader {
         }
     }
 
+    /** The first few tables whose letters were skipped, because they are not among the outboxes. */
+    public List<String> otherTables() {
+        return List.copyOf(otherTables);
+    }
+
+    private void skip(DeadLetter letter) {
+        if (otherTables.size() < MAX_OTHER_TABLES) {
+            letter.table().ifPresent(otherTables::add);
+        }
+    }
+
     private Counted count(Range range, Tail tail, Map<TableId, DeadLetterJournal> journals) throws SQLException {
         Counted before = counted.getOrDefault(
                 tail, new Counted(tail.starts().values().stream().reduce(range.end(), Math::min), Map.of()));
@@ -104,14 +119,20 @@ public final class DeadLetterReader {
 
     private void read(Range range, Map<TableId, DeadLetterJournal> journals, TopicScanner.Batches<Entry> batches)
             throws SQLException {
-        List<TableId> outboxes = List.copyOf(journals.keySet());
+        if (range.start() >= range.end() || journals.isEmpty()) {
+            return;
+        }
+        LetterOwners owners =
+                LetterOwners.read(journals.values().iterator().next().connection(), List.copyOf(journals.keySet()));
         kafka.read(range, records -> {
             Map<TableId, List<DeadLetter>> letters = new LinkedHashMap<>();
             records.stream()
                     .map(DeadLetter::new)
-                    .forEach(letter -> letter.outbox(outboxes)
-                            .ifPresent(outbox -> letters.computeIfAbsent(outbox, first -> new ArrayList<>())
-                                    .add(letter)));
+                    .forEach(letter -> owners.of(letter)
+                            .ifPresentOrElse(
+                                    outbox -> letters.computeIfAbsent(outbox, first -> new ArrayList<>())
+                                            .add(letter),
+                                    () -> skip(letter)));
             for (Map.Entry<TableId, List<DeadLetter>> group : letters.entrySet()) {
                 Map<UUID, String> states =
                         Objects.requireNonNull(journals.get(group.getKey())).resolutions(group.getValue());

@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.kafka;
 
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
+import io.outboxcdc.admin.model.Destination;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Reads ranges of committed records, without a consumer group. Failures are {@link KafkaException}s. Not thread-safe. */
 public final class TopicScanner implements AutoCloseable {
@@ -116,7 +118,7 @@ public final class TopicScanner implements AutoCloseable {
     /** All that the topics hold now. A topic that does not exist is empty; one that may not be described is an error. */
     public List<Range> ranges(Collection<String> topics) {
         List<Range> ranges = new ArrayList<>();
-        admin().describeTopics(topics, new DescribeTopicsOptions().timeoutMs((int) TIMEOUT.toMillis()))
+        admin().describeTopics(expand(topics), new DescribeTopicsOptions().timeoutMs((int) TIMEOUT.toMillis()))
                 .topicNameValues()
                 .values()
                 .forEach(topic -> {
@@ -196,6 +198,16 @@ public final class TopicScanner implements AutoCloseable {
             admin.close(Duration.ZERO);
         }
         consumer.close(CloseOptions.timeout(Duration.ZERO));
+    }
+
+    /** Replaces names that contain {@code *} with the topics that they match. */
+    private List<String> expand(Collection<String> names) {
+        return names.stream()
+                .flatMap(name -> name.contains("*")
+                        ? topics().stream().filter(topic -> Destination.matches(List.of(name), topic))
+                        : Stream.of(name))
+                .distinct()
+                .toList();
     }
 
     private List<Range> rangesOf(TopicDescription topic) {

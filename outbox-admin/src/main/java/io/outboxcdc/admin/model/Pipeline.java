@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 
 /**
  * A pipeline, derived from its connector's configuration with the defaults and rules of Debezium and the routers. A name is
@@ -94,9 +93,20 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
         return settings.resolved("topic.prefix", "").filter(prefix -> !prefix.isEmpty());
     }
 
+    public TransformChain chain() {
+        return new TransformChain(this);
+    }
+
+    /** False also when a transform drops them. */
     public boolean sendsHeartbeats() {
-        return settings.isReference("heartbeat.interval.ms")
-                || settings.number("heartbeat.interval.ms").orElse(0L) > 0;
+        return (settings.isReference("heartbeat.interval.ms")
+                        || settings.number("heartbeat.interval.ms").orElse(0L) > 0)
+                && chain().heartbeatFilter().isEmpty();
+    }
+
+    /** Whether events can be logical messages, which have no row. */
+    public boolean routesMessages() {
+        return routers.stream().anyMatch(router -> router.messagePrefix().isPresent());
     }
 
     /** Whether {@code heartbeat.action.query} contains a keyword or name. */
@@ -106,33 +116,35 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
 
     /** The topic that heartbeats go to if they are enabled. */
     public Optional<String> heartbeatTopic() {
-        if (settings.text("topic.heartbeat.name").isPresent()) {
-            return settings.resolved("topic.heartbeat.name", "");
-        }
-        return settings.resolved("topic.heartbeat.prefix", "__debezium-heartbeat")
-                .flatMap(heartbeat -> topicPrefix().map(prefix -> heartbeat + delimiter() + prefix));
+        return chain().heartbeats()
+                .flatMap(heartbeats -> heartbeats.topics().stream().findFirst());
     }
 
+    /** The names after all transforms; see {@link Destination#topics()}. */
     public List<String> deadLetterTopics() {
-        return routers.stream()
-                .flatMap(router -> router.deadLetterTopic().stream())
-                .distinct()
-                .toList();
+        return chain().deadLetterTopics();
     }
 
     /** False for every topic where {@link Router#eventTopics()} is empty. */
     public boolean isEventTopic(String topic) {
-        return !deadLetterTopics().contains(topic)
-                && !heartbeatTopic().equals(Optional.of(topic))
-                && routers.stream()
+        boolean routed = chain().renames()
+                ? Destination.matches(
+                        chain().usualEventTopics().stream()
+                                .filter(name -> !name.equals("*"))
+                                .toList(),
+                        topic)
+                : routers.stream()
                         .flatMap(router -> router.eventTopics().stream())
                         .anyMatch(topics -> topics.matcher(topic).matches());
+        return routed
+                && !Destination.matches(deadLetterTopics(), topic)
+                && !heartbeatTopic().equals(Optional.of(topic));
     }
 
     /** Whether the connector writes a topic. Connect does not reveal the worker's offsets topic, so that goes by its usual names. */
     public boolean writes(String topic) {
         return isEventTopic(topic)
-                || deadLetterTopics().contains(topic)
+                || Destination.matches(deadLetterTopics(), topic)
                 || (sendsHeartbeats() && heartbeatTopic().equals(Optional.of(topic)))
                 || settings.text("offsets.storage.topic")
                         .map(topic::equals)
@@ -153,7 +165,11 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
 
     /** The event topics that the routers' allow lists spell out. */
     public List<String> allowedTopics() {
-        return routers.stream().flatMap(Router::allowedTopics).distinct().toList();
+        return routers.stream()
+                .flatMap(router ->
+                        router.allowedTopics().flatMap(topic -> chain().routed(router, topic).topics().stream()))
+                .distinct()
+                .toList();
     }
 
     /** Whether the connector drops an operation: c, u, d or t. */
@@ -197,7 +213,7 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
         return routers.stream()
                 .filter(router -> router.stock()
                         || router.options().matches(TABLES, table.toString()).orElse(true))
-                .filter(router -> passesPredicate(router, table))
+                .filter(router -> chain().reaches(router, table))
                 .findFirst();
     }
 
@@ -242,27 +258,5 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
 
     private ConnectorSettings includeList(Router router) {
         return !router.stock() && router.options().text(TABLES).isPresent() ? router.options() : settings;
-    }
-
-    /** Only {@code TopicNameMatches} depends on the table; other predicates are assumed to pass. */
-    private boolean passesPredicate(Router router, TableId table) {
-        ConnectorSettings predicate = settings.under(
-                "predicates." + router.options().text("predicate").orElse("") + ".");
-        if (!predicate.plugin("type").equals("TopicNameMatches")
-                || topicPrefix().isEmpty()) {
-            return true;
-        }
-        String topic = String.join(delimiter(), topicPrefix().get(), table.schema(), table.name())
-                .replaceAll("[^\\w.-]", "_");
-        try {
-            return topic.matches(predicate.text("pattern").orElse(""))
-                    != router.options().flag("negate", false);
-        } catch (PatternSyntaxException referenceOrInvalid) {
-            return true;
-        }
-    }
-
-    private String delimiter() {
-        return settings.text("topic.delimiter").orElse(".");
     }
 }

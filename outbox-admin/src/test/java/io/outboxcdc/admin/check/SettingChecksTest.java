@@ -50,7 +50,6 @@ class SettingChecksTest {
         "table.include.list, public.outbox_v2, table public.outbox is left out",
         "transforms, '', no known outbox router",
         "schema.include.list, sales, table public.outbox is left out",
-        "snapshot.mode, initial, rows that the slot held before are lost",
         "value.converter, org.apache.kafka.connect.json.JsonConverter, quotes around",
         "header.converter, org.apache.kafka.connect.json.JsonConverter, quotes around each header",
         "database.password, hunter2, exposes it",

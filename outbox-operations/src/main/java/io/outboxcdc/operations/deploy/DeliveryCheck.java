@@ -58,11 +58,21 @@ final class DeliveryCheck {
                                 "DELIVERY_STALLED",
                                 connector,
                                 problem,
-                                "Check the worker's log, the brokers and the topics.")
+                                "Check the worker's log, " + suspects() + "the brokers and the topics.")
                         : Finding.warning(
                                 "DELIVERY_NOT_SEEN",
                                 connector,
                                 problem + ", which is normal for an idle outbox without a frequent " + QUERY,
                                 "Write an event, then run outboxctl verify."));
+    }
+
+    private String suspects() {
+        boolean registry = pipeline.settings().raw().keySet().stream().anyMatch(key -> key.endsWith("registry.url"));
+        return pipeline.chain()
+                        .heartbeats()
+                        .flatMap(heartbeats -> heartbeats.filter().or(heartbeats::opaque))
+                        .map(alias -> "whether transform " + alias + " drops heartbeats, ")
+                        .orElse("")
+                + (registry ? "the schema registry, " : "");
     }
 }

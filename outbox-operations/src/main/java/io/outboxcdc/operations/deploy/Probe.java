@@ -9,6 +9,7 @@ import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.kafka.TopicFollower;
 import io.outboxcdc.admin.kafka.RecordText;
 import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
 import io.outboxcdc.admin.model.Shard;
@@ -27,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -53,15 +55,17 @@ public record Probe(
             Optional<CatalogTable> table = new CatalogReader(connection)
                     .outboxTables(pipeline).stream().findFirst();
             Optional<Router> router = table.flatMap(found -> found.router(pipeline));
-            Optional<String> topic = router.flatMap(found -> found.topicOf(type));
-            if (topic.isEmpty()) {
+            Optional<Destination> destination = router.flatMap(
+                            found -> pipeline.chain().events(found, type))
+                    .filter(found -> found.droppedBy().isEmpty());
+            if (destination.isEmpty()) {
                 return notSent(
                         "no outbox table routes the aggregate type " + type, "Give an allowed type: --probe TYPE.");
             }
-            try (TopicFollower follower = TopicFollower.of(kafka, topic.get())) {
+            try (TopicFollower follower = follow(destination.get().topics())) {
                 String marker = marker(connection);
                 insert(connection, table.orElseThrow(), router.orElseThrow(), type, marker);
-                return await(follower, topic.get(), marker);
+                return await(follower, destination.get(), marker);
             }
         } catch (SQLException e) {
             return notSent(
@@ -79,6 +83,13 @@ public record Probe(
         }
     }
 
+    private TopicFollower follow(Set<String> topics) {
+        String first = topics.iterator().next();
+        return topics.size() == 1 && !first.contains("*")
+                ? TopicFollower.of(kafka, first)
+                : TopicFollower.matching(kafka, topic -> Destination.matches(topics, topic), Optional.empty());
+    }
+
     private Shard shard() {
         return Shard.of(pipeline.slot().orElse(""));
     }
@@ -89,7 +100,8 @@ public record Probe(
         return Sql.text(connection, "SELECT * FROM " + keys + " WHERE " + shard().filter() + " LIMIT 1");
     }
 
-    private Optional<Finding> await(TopicFollower follower, String topic, String marker) {
+    private Optional<Finding> await(TopicFollower follower, Destination destination, String marker) {
+        String topic = String.join(" or ", destination.topics());
         progress.accept(
                 "Waiting up to " + LIMIT.toSeconds() + " s for the " + shard().connector("probe") + " in " + topic);
         long start = System.nanoTime();
@@ -102,7 +114,7 @@ public record Probe(
                             shard().connector("probe"),
                             Map.of(
                                     "topic",
-                                    topic,
+                                    record.topic(),
                                     "partition",
                                     record.partition(),
                                     "offset",
@@ -116,7 +128,12 @@ public record Probe(
         return Optional.of(Finding.error(
                 "PROBE_NOT_DELIVERED",
                 "topic " + topic,
-                "probe " + marker + " did not arrive in " + topic,
+                "probe " + marker + " did not arrive in " + topic
+                        + destination
+                                .filter()
+                                .or(destination::opaque)
+                                .map(alias -> "; transform " + alias + " may have dropped or rerouted it")
+                                .orElse(""),
                 "Check the slot's lag, the dead-letter topic and the worker's log."));
     }
 

@@ -85,9 +85,18 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
         return List.copyOf(tables);
     }
 
+    /** Like {@link #selected}, but empty for a pipeline whose events are all logical messages. */
+    public List<MappedTable> selectedIfAny(Connection connection) throws SQLException {
+        return named.isEmpty()
+                        && pipeline().routesMessages()
+                        && routed(connection).isEmpty()
+                ? List.of()
+                : selected(connection);
+    }
+
     /** The selected tables, followed by the other tables of the pipeline if their ids can be the same. */
     public List<MappedTable> sharingIds(Connection connection) throws SQLException {
-        Set<MappedTable> tables = new LinkedHashSet<>(selected(connection));
+        Set<MappedTable> tables = new LinkedHashSet<>(selectedIfAny(connection));
         if (connector.isPresent() && !named.isEmpty() && !tables.stream().allMatch(MappedTable::hasUuids)) {
             for (TableId table : routed(connection)) {
                 tables.add(read(connection, table.sql()));
@@ -101,6 +110,11 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
      * other pipelines with the same ids.
      */
     public EventTopics narrow(Connection connection, EventTopics topics) throws SQLException {
+        return narrow(connection, topics, false);
+    }
+
+    /** With {@code oneEvent}, also keeps the topics in which an event without a row could be. */
+    public EventTopics narrow(Connection connection, EventTopics topics, boolean oneEvent) throws SQLException {
         if (topics.origin() == EventTopics.Origin.GIVEN) {
             return topics;
         }
@@ -110,6 +124,13 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
         }
         Set<String> names = new TreeSet<>();
         topicsByType(connection).values().forEach(names::addAll);
+        // Deleted rows and logical messages can have types that no row has.
+        if (tables.stream().allMatch(MappedTable::hasUuids)
+                && (oneEvent || pipeline().routesMessages())) {
+            pipeline().chain().usualEventTopics().stream()
+                    .filter(name -> !name.equals("*"))
+                    .forEach(names::add);
+        }
         return topics.only(names);
     }
 
@@ -119,10 +140,11 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
         for (MappedTable table : sharingIds(connection)) {
             for (String type : Sql.texts(
                     connection, "SELECT DISTINCT " + table.text(ColumnRole.AGGREGATE_TYPE) + " FROM " + table.name())) {
-                table.router()
-                        .topicOf(type)
-                        .ifPresent(topic -> routes.computeIfAbsent(type, key -> new TreeSet<>())
-                                .addAll(EventTopics.renamed(pipeline(), topic)));
+                pipeline()
+                        .chain()
+                        .events(table.router(), type)
+                        .ifPresent(destination -> routes.computeIfAbsent(type, key -> new TreeSet<>())
+                                .addAll(destination.topics()));
             }
         }
         return routes;

@@ -35,7 +35,7 @@ public record ArrivedEvent(
                 record.topic(),
                 record.partition(),
                 HeaderText.of(record.headers(), HeaderText.ID),
-                Optional.ofNullable(record.key()).map(RecordText::of),
+                Optional.ofNullable(record.key()).map(key -> RecordText.key(record)),
                 HeaderText.of(record.headers(), typeHeader),
                 HeaderText.of(record.headers(), HeaderText.ERROR_REASON),
                 Instant.ofEpochMilli(record.timestamp()),

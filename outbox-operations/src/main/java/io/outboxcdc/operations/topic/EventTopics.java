@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.topic;
 
-import io.outboxcdc.admin.model.ConnectorSettings;
+import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.operations.OperationException;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.util.List;
 import java.util.Set;
@@ -38,8 +38,7 @@ public record EventTopics(Pattern events, Set<String> deadLetters, Origin origin
     }
 
     public static EventTopics of(Pipeline pipeline) {
-        Set<String> deadLetters = new TreeSet<>();
-        pipeline.deadLetterTopics().forEach(topic -> deadLetters.addAll(renamed(pipeline, topic)));
+        Set<String> deadLetters = new TreeSet<>(pipeline.deadLetterTopics());
         List<String> patterns = pipeline.routers().stream()
                 // The stock router uses an aggregate type that its regex rejects as the topic name.
                 .filter(router -> !router.stock()
@@ -47,44 +46,40 @@ public record EventTopics(Pattern events, Set<String> deadLetters, Origin origin
                 .flatMap(router -> router.eventTopics().stream())
                 .map(EventTopics::readable)
                 .toList();
-        return patterns.size() == pipeline.routers().size()
-                        && regexRouters(pipeline).isEmpty()
+        return patterns.size() == pipeline.routers().size() && !pipeline.chain().renames()
                 ? new EventTopics(Pattern.compile(String.join("|", patterns)), deadLetters, Origin.ROUTER)
                 : new EventTopics(NOT_INTERNAL, deadLetters, Origin.ANY);
     }
 
-    /** The names that a routed topic can have after the {@code RegexRouter} transforms that follow the router. */
+    /** The names that a routed topic can have after the transforms that follow the routers; see {@link Destination#topics()}. */
     public static Set<String> renamed(Pipeline pipeline, String topic) {
-        Set<String> names = Set.of(topic);
-        for (ConnectorSettings transform : regexRouters(pipeline)) {
-            Set<String> next = new TreeSet<>(transform.text("predicate").isPresent() ? names : Set.of());
-            for (String name : names) {
-                try {
-                    Matcher match =
-                            Pattern.compile(transform.text("regex").orElse("")).matcher(name);
-                    next.add(
-                            match.matches()
-                                    ? match.replaceFirst(
-                                            transform.text("replacement").orElse(""))
-                                    : name);
-                } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-                    throw new OperationException(
-                            "Cannot evaluate the connector's RegexRouter. Pass --topics and --dead-letter-topic.", e);
-                }
-            }
-            names = next;
-        }
-        return names;
+        return pipeline.routers().stream()
+                .flatMap(router -> pipeline.chain().routed(router, topic).topics().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The same dead-letter topics with exactly these event topics. */
     public EventTopics only(Set<String> names) {
-        String any = names.stream().map(EventTopics::escaped).collect(Collectors.joining("|"));
+        String any = names.stream().map(Destination::regex).collect(Collectors.joining("|"));
         return new EventTopics(Pattern.compile(any), deadLetters, Origin.GIVEN);
     }
 
+    /** Adds the existing topics that a dead-letter name with {@code *} stands for. */
+    public EventTopics expanded(Set<String> existing) {
+        Set<String> all = new TreeSet<>(deadLetters);
+        existing.stream()
+                .filter(topic -> Destination.matches(deadLetters, topic))
+                .forEach(all::add);
+        return new EventTopics(events, all, origin);
+    }
+
     public boolean contains(String topic) {
-        return deadLetters.contains(topic) || events.matcher(topic).matches();
+        return Destination.matches(deadLetters, topic) || events.matcher(topic).matches();
+    }
+
+    /** A transform can put a dead letter into any topic. Events cannot have its header, because the prefix is reserved. */
+    public boolean isDeadLetter(ConsumerRecord<?, ?> record) {
+        return deadLetters.contains(record.topic()) || record.headers().lastHeader(HeaderText.ERROR_REASON) != null;
     }
 
     @Override
@@ -95,23 +90,10 @@ public record EventTopics(Pattern events, Set<String> deadLetters, Origin origin
                 .collect(Collectors.joining(" and "));
     }
 
-    private static List<ConnectorSettings> regexRouters(Pipeline pipeline) {
-        return pipeline.settings().list("transforms").stream()
-                .dropWhile(alias -> pipeline.routers().stream()
-                        .noneMatch(router -> router.alias().equals(alias)))
-                .map(alias -> pipeline.settings().under("transforms." + alias + "."))
-                .filter(transform -> transform.plugin("type").equals("RegexRouter"))
-                .toList();
-    }
-
     /** Patterns appear in messages, where quoted sections are hard to read. */
     private static String readable(Pattern pattern) {
         return Pattern.compile("\\\\Q(.*?)\\\\E")
                 .matcher(pattern.pattern())
-                .replaceAll(quoted -> Matcher.quoteReplacement(escaped(quoted.group(1))));
-    }
-
-    private static String escaped(String literal) {
-        return literal.replaceAll("[^\\w-]", "\\\\$0");
+                .replaceAll(quoted -> Matcher.quoteReplacement(Destination.regex(quoted.group(1))));
     }
 }

@@ -39,11 +39,14 @@ final class Comparison implements AutoCloseable {
     private final FindingSink sink;
     private final Set<UUID> discardedLetters = new HashSet<>();
     private final HeldIds held = new HeldIds();
+    private final Coverage coverage;
+    private long filtered;
     private long discarded;
     private long withoutId;
     private long replays;
 
-    Comparison(VerifyOptions options, FindingSink sink) {
+    Comparison(VerifyOptions options, FindingSink sink, Coverage coverage) {
+        this.coverage = coverage;
         this.ledger = new Reconciliation(options.tempFolder(), Reconciliation.EVENTS_IN_MEMORY);
         this.ids = new EventIds(options.tempFolder());
         this.options = options;
@@ -51,13 +54,19 @@ final class Comparison implements AutoCloseable {
     }
 
     /** Takes the current row of {@link OutboxColumns#query}. */
-    void addRow(ResultSet row, boolean selected, TopicRetention retention) throws SQLException {
+    void addRow(MappedTable table, ResultSet row, boolean selected, TopicRetention retention) throws SQLException {
+        Coverage.Reach reach = selected ? coverage.of(table, text(row, 2)) : Coverage.Reach.READ;
+        if (reach == Coverage.Reach.FILTERED) {
+            filtered++;
+            sink.filtered();
+            return;
+        }
         UUID key = ids.key(HeaderText.unwrap(text(row, 1)));
         Aggregate aggregate = new Aggregate(text(row, 2), text(row, 3));
         long time = Objects.requireNonNullElse(row.getObject(4, Long.class), UNKNOWN_TIME);
         long major = row.getLong(5);
         Sequence sequence = row.wasNull() ? null : new Sequence(major, row.getLong(6));
-        boolean retained = retention.holds(aggregate.type(), time);
+        boolean retained = reach == Coverage.Reach.READ && retention.holds(aggregate.type(), time);
         if (selected) {
             ledger.committed(key, aggregate, time, retained, sequence);
         } else {
@@ -72,7 +81,7 @@ final class Comparison implements AutoCloseable {
      * @param uuids whether only a UUID can be an event id
      */
     void addRecord(ConsumerRecord<?, ?> record, Position position, boolean later, boolean uuids) {
-        boolean deadLetter = options.topics().deadLetters().contains(record.topic());
+        boolean deadLetter = options.topics().isDeadLetter(record);
         Optional<String> id = HeaderText.of(record.headers(), HeaderText.ID);
         if (options.eventId().isPresent()) {
             String wanted = options.eventId().get();
@@ -133,6 +142,14 @@ final class Comparison implements AutoCloseable {
 
     long held() {
         return held.matched();
+    }
+
+    Coverage coverage() {
+        return coverage;
+    }
+
+    long filtered() {
+        return filtered;
     }
 
     long discarded() {

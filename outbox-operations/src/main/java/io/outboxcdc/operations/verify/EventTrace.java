@@ -18,14 +18,15 @@ public final class EventTrace implements FindingSink {
 
     public enum Status {
         DELIVERED(0, ""),
-        DEAD_LETTERED(3, "Run outboxctl deadletters redrive, or discard."),
+        DEAD_LETTERED(3, "Run outboxctl deadletters list, then redrive or discard it."),
+        FILTERED(3, "The row is in the outbox, and a transform of the connector drops its event."),
         DISCARDED(3, "It was dead-lettered, and an operator chose not to publish it."),
         LOST(
                 3,
                 "The row is in the outbox, but not in Kafka, and the slot will not deliver it. Run outboxctl slot recover."),
         HELD(4, "It waits for an earlier dead letter of its aggregate. Run outboxctl deadletters list."),
         PENDING(4, "The row is in the outbox and has not reached Kafka yet."),
-        UNKNOWN(4, "The topics have no such event: it was never committed, or has been deleted.");
+        UNKNOWN(4, "Neither the outbox nor the searched topics have it.");
 
         public final int exitCode;
         public final String explanation;
@@ -45,6 +46,7 @@ public final class EventTrace implements FindingSink {
     private boolean delivered;
     private boolean discarded;
     private boolean held;
+    private boolean filtered;
 
     @Override
     public void restart() {
@@ -52,6 +54,7 @@ public final class EventTrace implements FindingSink {
         findings.clear();
         delivered = false;
         held = false;
+        filtered = false;
         discarded = false;
     }
 
@@ -79,6 +82,17 @@ public final class EventTrace implements FindingSink {
         held = true;
     }
 
+    @Override
+    public void filtered() {
+        filtered = true;
+    }
+
+    public String explain(Status status) {
+        return status == Status.UNKNOWN && findings.contains(Kind.NOT_RETAINED)
+                ? "The row is in the outbox, but its delivery could not be checked."
+                : status.explanation;
+    }
+
     public List<RecordView> records() {
         return records;
     }
@@ -99,6 +113,9 @@ public final class EventTrace implements FindingSink {
         }
         if (discarded) {
             return Status.DISCARDED;
+        }
+        if (filtered && records.isEmpty()) {
+            return Status.FILTERED;
         }
         return records.isEmpty() ? Status.UNKNOWN : Status.DEAD_LETTERED;
     }

@@ -38,6 +38,9 @@ public interface FindingSink {
     /** The event that is searched for waits after a dead letter. */
     default void held() {}
 
+    /** A transform drops the event of the row that was just read. */
+    default void filtered() {}
+
     static FindingSink both(FindingSink one, FindingSink other) {
         return new FindingSink() {
             @Override

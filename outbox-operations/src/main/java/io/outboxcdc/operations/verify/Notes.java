@@ -23,6 +23,7 @@ final class Notes {
 
     List<String> all(SlotScope scope, DeliveryState slots, Retention retention, Comparison comparison) {
         delivery(scope, slots, retention);
+        coverage(comparison);
         if (options.eventId().isEmpty()) {
             add(
                     comparison.held() > 0,
@@ -69,7 +70,7 @@ final class Notes {
                 slots == DeliveryState.CONFIRMED && pending && rows.marked(),
                 "Rows without published_at wait for the polling relay. Retry after the handover.");
         add(
-                tally.count(Kind.NOT_RETAINED) > 0,
+                tally.count(Kind.NOT_RETAINED) > 0 && retention.droppedUntil().isPresent(),
                 "Events that seem missing or late may have been delivered and deleted since: " + retention.reason()
                         + ".");
         add(
@@ -78,12 +79,30 @@ final class Notes {
                         + " and a record from one table can hide a loss or a dead letter in another.");
     }
 
+    private void coverage(Comparison comparison) {
+        Coverage coverage = comparison.coverage();
+        add(
+                tally.count(Kind.NOT_RETAINED) + tally.count(Kind.ON_THE_WAY) > 0
+                        && !coverage.doubts().isEmpty(),
+                "Cannot tell whether missing events are lost: " + String.join("; ", coverage.doubts()) + ".");
+        add(
+                comparison.filtered() > 0,
+                "Rows not compared, because transform " + String.join(", ", coverage.filters())
+                        + " drops their events: " + comparison.filtered() + ".");
+        add(
+                tally.count(Kind.LOST) > 0 && options.tables().connector().isEmpty(),
+                "The connector's transforms were not checked. If it renames topics or filters events, pass --connect-url or --connector-config.");
+    }
+
     private void scope(Comparison comparison) {
+        add(
+                options.tables().pipeline().routesMessages(),
+                "Events without a table have no row to compare: they count as unknown, and their loss is not detected. For their dead letters, run outboxctl deadletters list.");
         add(
                 options.shardFilter().isPresent(),
                 "Only the rows of " + String.join(", ", options.slots()) + " were compared.");
         add(
-                rows.rows() == 0,
+                rows.rows() == 0 && !rows.tables().isEmpty(),
                 "No row was compared: " + String.join(", ", rows.tableNames()) + " has no matching rows.");
         add(
                 rows.rows() > 0 && !rows.absentTypes().isEmpty(),

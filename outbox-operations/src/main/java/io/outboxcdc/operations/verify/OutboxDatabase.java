@@ -72,7 +72,8 @@ public final class OutboxDatabase implements AutoCloseable {
 
     EventTopics topics() throws SQLException {
         try {
-            return options.tables().narrow(connection, options.topics());
+            return options.tables()
+                    .narrow(connection, options.topics(), options.eventId().isPresent());
         } catch (SQLException e) {
             if (!SqlErrors.lacksPrivilege(e)) {
                 throw e;
@@ -83,7 +84,7 @@ public final class OutboxDatabase implements AutoCloseable {
     }
 
     RowsRead readInto(Comparison comparison, TopicRetention retention) throws SQLException {
-        List<MappedTable> selected = options.tables().selected(connection);
+        List<MappedTable> selected = options.tables().selectedIfAny(connection);
         List<OutboxColumns> tables = new ArrayList<>();
         boolean commitTimes = Sql.tracksCommitTimes(connection);
         for (MappedTable table : options.tables().sharingIds(connection)) {
@@ -162,7 +163,7 @@ public final class OutboxDatabase implements AutoCloseable {
                     table.query(order, choice),
                     row -> {
                         boolean selected = row.getBoolean(7);
-                        comparison.addRow(row, selected, retention);
+                        comparison.addRow(table.mapped(), row, selected, retention);
                         if (selected) {
                             absentTypes.remove(Objects.requireNonNullElse(row.getString(2), ""));
                             rowsSelected++;

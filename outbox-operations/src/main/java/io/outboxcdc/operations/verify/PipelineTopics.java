@@ -8,6 +8,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -94,10 +95,12 @@ final class PipelineTopics implements AutoCloseable {
     }
 
     /** Whether ACLs deny describing the topic. Listings omit such a topic without an error. */
-    boolean isHidden(String topic) throws InterruptedException {
+    boolean isHidden(String topic) {
         try {
             kafka.admin().describeTopics(List.of(topic)).allTopicNames().get();
             return false;
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TopicAuthorizationException) {
                 return true;
@@ -121,6 +124,10 @@ final class PipelineTopics implements AutoCloseable {
 
     long records() {
         return records;
+    }
+
+    EventTopics searched() {
+        return topics;
     }
 
     /** Also reads these topics from now on. */

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.verify;
 
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.kafka.TopicScanner;
+import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.topic.EventTopics;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -34,7 +35,7 @@ public record PublishedIds(Properties client, EventTopics eventTopics, ProgressL
             awaitTransactions(topics);
             topics.read(Optional.of(since.minus(Retention.CLOCK_SKEW)), progress, batches);
             return topics.names().stream()
-                    .filter(name -> !eventTopics.deadLetters().contains(name))
+                    .filter(name -> !Destination.matches(eventTopics.deadLetters(), name))
                     .sorted()
                     .toList();
         } catch (KafkaException e) {
@@ -49,7 +50,12 @@ public record PublishedIds(Properties client, EventTopics eventTopics, ProgressL
             Instant now = Instant.now();
             Map<String, TopicCleanup> cleanup = TopicRetention.cleanup(topics, now);
             for (String topic : expected) {
-                if (eventTopics.contains(topic) && !cleanup.containsKey(topic) && topics.isHidden(topic)) {
+                if (topic.contains("*")) {
+                    topics.names().stream()
+                            .filter(name -> Destination.matches(List.of(topic), name))
+                            .forEach(name -> cleanup.merge(
+                                    topic, cleanup.getOrDefault(name, TopicCleanup.NONE), TopicCleanup::or));
+                } else if (eventTopics.contains(topic) && !cleanup.containsKey(topic) && topics.isHidden(topic)) {
                     cleanup.put(
                             topic,
                             new TopicCleanup(

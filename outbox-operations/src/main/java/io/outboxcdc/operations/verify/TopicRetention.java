@@ -106,7 +106,8 @@ final class TopicRetention {
         Collection<Retention> possible = own.isEmpty() ? ofTopics.values() : own;
         return Stream.concat(
                         possible.stream(),
-                        topics.deadLetters().stream().map(topic -> ofTopics.getOrDefault(topic, Retention.UNLIMITED)))
+                        topics.expanded(ofTopics.keySet()).deadLetters().stream()
+                                .map(topic -> ofTopics.getOrDefault(topic, Retention.UNLIMITED)))
                 .reduce(Retention.UNLIMITED, Retention::worse);
     }
 }

@@ -65,7 +65,8 @@ public final class Verification {
         try (OutboxDatabase database = new OutboxDatabase(options, progress);
                 PipelineTopics topics =
                         new PipelineTopics(options.client(), database.topics(), options.readUncommitted());
-                Comparison comparison = new Comparison(options, sink)) {
+                Comparison comparison = new Comparison(
+                        options, sink, new Coverage(options, topics.kafka().topics(), topics::isHidden))) {
             Map<TopicPartition, Long> endsBefore = topics.ends();
             Map<TopicPartition, Long> beginningsBefore = topics.beginnings();
             TopicRetention retention = TopicRetention.read(topics, options, Instant.now());
@@ -104,7 +105,7 @@ public final class Verification {
             throws SQLException {
         Map<TopicPartition, Long> ends = topics.ends();
         boolean mayBeFirstEvent = options.eventId().isPresent() && slots == DeliveryState.BEHIND;
-        if (ends.isEmpty() && rows.rows() > 0 && !mayBeFirstEvent) {
+        if (ends.isEmpty() && rows.rows() > comparison.filtered() && !mayBeFirstEvent) {
             throw new CannotVerifyException(
                     "No topic matches " + options.topics()
                             + ". Check --topics and --dead-letter-topic, and that the Kafka user has the DESCRIBE and READ ACLs on them.");
@@ -138,6 +139,10 @@ public final class Verification {
         Tally tally = comparison.evaluate(settlement, topics.lanes());
         List<String> notes = new Notes(options, rows, tally).all(scope, slots, retention.doubted(), comparison);
         notes.addAll(unread.notes());
+        if (options.eventId().isPresent()
+                && (tally.count(Kind.LOST) > 0 || (rows.rows() == 0 && tally.count(Kind.UNKNOWN) == 0))) {
+            notes.add("Searched the visible topics that match " + topics.searched() + ".");
+        }
         // An event of one table looks like the redrive of another table's dead letter with the same id.
         boolean ambiguous = rows.idsMayClash() && tally.sentAgain() > 0;
         return new VerifyResult(

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * The result of a comparison. It is {@code complete} if all selected rows, types and topics were read, and a requested order was checked.
@@ -69,6 +70,20 @@ public record VerifyResult(
         return new VerifyResult(tables, tally, records, recordsWithoutId, topics, slots, order, complete, all, held);
     }
 
+    public VerifyResult mapNotes(UnaryOperator<String> change) {
+        return new VerifyResult(
+                tables,
+                tally,
+                records,
+                recordsWithoutId,
+                topics,
+                slots,
+                order,
+                complete,
+                notes.stream().map(change).toList(),
+                held);
+    }
+
     /** Why a result without faults is undecided. */
     public List<String> doubts() {
         List<String> doubts = new ArrayList<>();
@@ -85,7 +100,7 @@ public record VerifyResult(
                             : "rows may still be on the way");
         }
         if (tally.count(Kind.NOT_RETAINED) > 0) {
-            doubts.add("rows are older than what the topics hold");
+            doubts.add("rows are older than what the topics hold, or could not be looked up (see the notes)");
         }
         if (!complete) {
             doubts.add("the check is incomplete (see the notes)");

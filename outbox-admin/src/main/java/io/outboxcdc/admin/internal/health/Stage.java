@@ -117,7 +117,11 @@ public record Stage(String name, Health health, String detail) {
         return sample.kafka()
                 .flatMap(Reading::reason)
                 .map(reason -> new Stage("Topics", FAILING, reason))
-                .or(() -> deadLetters.map(count -> counted("Topics", count, "unresolved dead letter")))
+                .or(() -> deadLetters
+                        .map(count -> counted("Topics", count, "unresolved dead letter"))
+                        .map(stage -> sample.connector().isEmpty() && stage.health == HEALTHY
+                                ? new Stage(stage.name, HEALTHY, stage.detail + " in the default topic")
+                                : stage))
                 .orElse(new Stage("Topics", NOT_MONITORED, "no Kafka brokers"));
     }
 

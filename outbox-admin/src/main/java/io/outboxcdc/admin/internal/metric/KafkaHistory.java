@@ -3,7 +3,7 @@ package io.outboxcdc.admin.internal.metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.state.KafkaFacts;
-import io.outboxcdc.admin.model.ConnectorSettings;
+import io.outboxcdc.admin.model.Pipeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +46,10 @@ public final class KafkaHistory {
             // Keeps the last interval while Connect is unavailable.
             slot.observation()
                     .connectorFacts()
-                    .map(connector -> new ConnectorSettings(connector.config()).keyword("heartbeat.interval.ms", "0"))
+                    .map(connector -> Pipeline.of(connector.config()))
+                    .map(pipeline -> pipeline.sendsHeartbeats()
+                            ? pipeline.settings().keyword("heartbeat.interval.ms", "0")
+                            : "0")
                     .ifPresent(interval -> intervals.put(key, interval));
             boolean none = "0".equals(intervals.getOrDefault(key, "0"));
             (none ? Optional.of(snapshot.time()) : facts.flatMap(KafkaFacts::newestHeartbeat))

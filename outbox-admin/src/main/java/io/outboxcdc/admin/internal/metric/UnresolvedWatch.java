@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.read.UnresolvedCounts;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.state.Backlog;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.model.TableId;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,13 @@ public final class UnresolvedWatch implements AutoCloseable {
     public Map<String, Backlog> backlogs() {
         Map<String, Backlog> all = new HashMap<>();
         byDatabase.values().forEach(counts -> all.putAll(counts.backlogs()));
+        return all;
+    }
+
+    /** The inboxes that have parked messages, by database. */
+    public Map<String, List<TableId>> parkedInboxes() {
+        Map<String, List<TableId>> all = new HashMap<>();
+        byDatabase.forEach((name, counts) -> all.put(name, counts.parkedInboxes()));
         return all;
     }
 

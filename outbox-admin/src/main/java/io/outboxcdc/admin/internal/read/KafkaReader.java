@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.KafkaFacts;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -40,7 +41,8 @@ public final class KafkaReader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final int MAX_POLLS = 20;
     private static final Pattern TOPIC_SETTING = Pattern.compile(
-            "topic\\.(delimiter|heartbeat\\.name)|topic\\.(heartbeat\\.)?prefix|transforms(\\.[^.]+\\.(type|dead\\.letter\\.topic))?");
+            "topic\\.(delimiter|heartbeat\\.name)|topic\\.(heartbeat\\.)?prefix|transforms(\\.[^.]+\\.(type|dead\\.letter\\.topic"
+                    + "|predicate|negate|(topic\\.)?(regex|replacement|format)))?|predicates\\.[^.]+\\.(type|pattern|name)|connector\\.class");
 
     private final Properties settings = new Properties();
     private final Map<TopicPartition, List<String>> connectorsOf = new HashMap<>();
@@ -122,10 +124,7 @@ public final class KafkaReader implements AutoCloseable {
     }
 
     static List<String> deadLetterTopics(Map<String, String> config) {
-        return Pipeline.of(config).routers().stream()
-                .filter(router -> !router.stock())
-                .map(router -> router.options().text("dead.letter.topic").orElse("outbox.dead-letter"))
-                .toList();
+        return Pipeline.of(config).deadLetterTopics();
     }
 
     /** The settings that name the topics to read. None is a secret. */
@@ -155,12 +154,14 @@ public final class KafkaReader implements AutoCloseable {
                     Shard.of(connector.name()).follows(connectors.stream().map(ConnectorFacts::name));
             List<String> names = new ArrayList<>(counted ? List.of() : deadLetterTopics(connector.config()));
             names.add(heartbeat);
-            for (String name : names) {
+            for (String name : topics.keySet().stream()
+                    .filter(topic -> Destination.matches(names, topic))
+                    .toList()) {
                 for (var partition : topics.getOrDefault(name, List.of())) {
                     TopicPartition one = new TopicPartition(name, partition.partition());
                     // Connectors share the default dead-letter topic.
                     wanted.computeIfAbsent(one, unknown -> new ArrayList<>()).add(connector.name());
-                    if (name.equals(heartbeat)) {
+                    if (Destination.matches(List.of(heartbeat), name)) {
                         ofHeartbeats.add(one);
                     }
                 }

@@ -37,12 +37,18 @@ final class Publications {
         pipelines.put(slot, pipeline);
         CatalogReader reader = new CatalogReader(connection);
         Catalog catalog = reader.read(pipeline, slot.tableId());
-        if (isAnotherPipelinesDefault(slot.tableId(), pipeline, catalog)) {
+        if (isAnotherPipelinesDefault(slot.tableId(), pipeline, catalog) || isTableFree(pipeline, catalog)) {
             catalog = reader.read(pipeline);
         }
         PublicationFacts found = new PublicationFacts(pipeline, catalog, slot.accepted());
         tables.put(slot, found.tables(slot));
         return found;
+    }
+
+    private static boolean isTableFree(Pipeline pipeline, Catalog catalog) {
+        return pipeline.routesMessages()
+                && pipeline.namedTables().isEmpty()
+                && catalog.tables().stream().noneMatch(CatalogTable::published);
     }
 
     /** Whether connector and publication agree on other tables than the default one. */

@@ -12,6 +12,7 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.admin.model.TransformChain;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,7 @@ public final class UnresolvedCounts implements AutoCloseable {
     private final Map<String, Reading<HeldCount>> heldByPipeline = new ConcurrentHashMap<>();
     private final Map<String, HeldCount> held = new ConcurrentHashMap<>();
     private volatile OptionalLong parked = OptionalLong.empty();
+    private volatile List<TableId> parkedInboxes = List.of();
     private volatile Future<?> reading = CompletableFuture.completedFuture(null);
 
     /** {@code kafka} gives the client settings for a slot's dead letters, or none. */
@@ -110,6 +112,10 @@ public final class UnresolvedCounts implements AutoCloseable {
         return parked;
     }
 
+    public List<TableId> parkedInboxes() {
+        return parkedInboxes;
+    }
+
     @Override
     public synchronized void close() {
         if (thread.isShutdown()) {
@@ -134,7 +140,13 @@ public final class UnresolvedCounts implements AutoCloseable {
         // First, so that no count of parked messages lets the verdict be healthy before this one is known.
         countHeld(bySlot);
         Reading<ParkedMessages> messages = connection.attempt(ParkedMessages::read);
-        messages.value().ifPresent(found -> parked = OptionalLong.of(found.total()));
+        messages.value().ifPresent(found -> {
+            parked = OptionalLong.of(found.total());
+            parkedInboxes = found.counts().stream()
+                    .map(ParkedMessages.Count::inbox)
+                    .distinct()
+                    .toList();
+        });
         parkedByPipeline.put(
                 database.name(), logged("parked messages", messages.flatMap(found -> countParked(found, Set.of()))));
         List<String> schemas = connection
@@ -223,6 +235,14 @@ public final class UnresolvedCounts implements AutoCloseable {
                     facts.pipeline().configured() ? facts.pipeline().deadLetterTopics() : usualTopics(slot);
             Map<String, Long> byReason = readers.computeIfAbsent(slot.slot(), first -> new DeadLetterReader(scanner))
                     .unresolved(open, facts.tables(slot), topics);
+            TransformChain chain = facts.pipeline().chain();
+            // Topics are listed only if that could remove a doubt.
+            Optional<String> doubt =
+                    chain.deadLetterDoubt(Set.of()).flatMap(any -> chain.deadLetterDoubt(scanner.topics()));
+            if (byReason.isEmpty() && doubt.isPresent()) {
+                letters.remove(slot.slot());
+                return Reading.unknown("not checked, because " + doubt.get());
+            }
             letters.put(slot.slot(), byReason);
             return Reading.known(
                     byReason.values().stream().mapToLong(Long::longValue).sum());

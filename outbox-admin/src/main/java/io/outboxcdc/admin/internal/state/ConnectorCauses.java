@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.internal.state;
 
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.admin.model.Pipeline;
 
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -95,7 +96,13 @@ final class ConnectorCauses {
                     + connector.get().offset().reason().get() + "), so check Kafka first";
         }
         if (connector.filter(ConnectorFacts::lacksHeartbeats).isPresent()) {
-            return "the connector has no heartbeat.action.query or heartbeat.interval.ms, and without both an idle outbox confirms nothing";
+            return Pipeline.of(connector.get().config())
+                    .chain()
+                    .heartbeatFilter()
+                    .map(alias -> "transform " + alias
+                            + " drops the heartbeats, and without them an idle outbox confirms nothing")
+                    .orElse(
+                            "the connector has no heartbeat.action.query or heartbeat.interval.ms, and without both an idle outbox confirms nothing");
         }
         if (sample.connector().map(reading -> reading.reason().isPresent()).orElse(false)) {
             return "Kafka Connect cannot be queried: "

@@ -1,0 +1,48 @@
+package io.outboxcdc.cli.console;
+
+import io.outboxcdc.admin.internal.health.CommandHints;
+import io.outboxcdc.cli.Outboxctl;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class CommandHintsTest {
+
+    private final CommandLine root = Outboxctl.commandLine(Map.of(), new Interruption());
+
+    @Test
+    void eachCommandHasTheOptionsThatAreAddedToIt() {
+        CommandHints.ACCEPTED.forEach((name, options) ->
+                assertThat(command(name).getCommandSpec().optionsMap().keySet()).containsAll(options));
+    }
+
+    @Test
+    void aSuggestionGetsTheSelectingOptionsAndNoSecret() {
+        root.parseArgs(
+                "find", "7", "--connector=billing", "--table=\"O'Neil $1\"", "--jdbc-url=postgresql://u:secret@db");
+
+        assertThat(CommandOutput.hints(command("find").getCommandSpec())
+                        .complete("outboxctl slot recover, outboxctl verify."))
+                .isEqualTo(
+                        "outboxctl slot recover --connector billing, outboxctl verify --connector billing --table '\"O'\\''Neil $1\"'.");
+    }
+
+    @Test
+    void defaultsAndCompleteCommandsAreLeftAlone() {
+        assertThat(CommandHints.ofConnector("outbox").complete("outboxctl doctor"))
+                .isEqualTo("outboxctl doctor");
+        assertThat(CommandHints.ofConnector("a").complete("outboxctl doctor --connector b"))
+                .isEqualTo("outboxctl doctor --connector b");
+    }
+
+    private CommandLine command(String name) {
+        CommandLine command = root;
+        for (String word : name.split(" ", -1)) {
+            command = command.getSubcommands().get(word);
+        }
+        return command;
+    }
+}

@@ -1,0 +1,63 @@
+package io.outboxcdc.monitor.serve;
+
+import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.health.HealthReport;
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.SampleBuilder;
+import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.internal.state.StateFinding;
+import io.outboxcdc.monitor.alert.Alert;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class OverviewTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            DEAD_LETTERS_UNRESOLVED | billing | outboxctl deadletters list --connector billing
+            DEAD_LETTERS_UNRESOLVED |         | outboxctl deadletters list --table billing.events
+            SLOT_LOST               | b-1-of-2 | outboxctl slot recover --connector b-1-of-2 --dry-run
+            PREFLIGHT               | billing | outboxctl doctor --connector billing
+            UPKEEP_FAILING          | billing | outboxctl maintain --table billing.events
+            """)
+    void aSuggestedCommandNamesThePipeline(AlertRule rule, @Nullable String connector, String command) {
+        ExpectedSlot expected = new ExpectedSlot(
+                "shop",
+                "b",
+                "b",
+                "billing.events",
+                Optional.ofNullable(connector).map(name -> new ExpectedSlot.ConnectorRef("main", name)),
+                false);
+        Observation usual = SampleBuilder.healthy().build();
+        Observation sample = new Observation(
+                usual.now(),
+                expected,
+                usual.server(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                usual.lag(),
+                usual.memory());
+        SlotStatus slot =
+                new SlotStatus(new StateFinding(SlotState.OK, "", ""), usual.now(), sample, SlotStatus.Measures.NONE);
+        Snapshot snapshot = new Snapshot(usual.now(), Duration.ZERO, List.of(), List.of(slot), List.of());
+        Overview page =
+                new Overview(View.NONE.after(snapshot, List.of(), List.of(), HealthReport.NONE, Histories.NONE));
+
+        assertThat(page.command(new Alert(rule, Map.of("database", "shop"), "", "", usual.now(), Optional.empty())))
+                .isEqualTo(command);
+    }
+}

@@ -1,0 +1,50 @@
+package io.outboxcdc.admin.catalog;
+
+import io.outboxcdc.admin.catalog.Catalog.Publication;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reviews the sign that a publication is younger than its slot: the slot's {@code catalog_xmin} precedes it. A new slot inherits
+ * that value from the server's oldest slot, so the sign alone is proof only for a server's single slot.
+ */
+final class PublicationAge {
+
+    private static final String REGISTRY = """
+            SELECT FROM pg_attribute WHERE attrelid = to_regclass(?) AND attname = 'owes_events'
+                AND NOT EXISTS (SELECT FROM pg_locks WHERE relation = attrelid AND mode = 'AccessExclusiveLock')""";
+
+    /** The scripts create a slot only after its publication, and then register it. */
+    private static final String REGISTERED_LATER = """
+            SELECT age(r.xmin) BETWEEN 0 AND age(p.xmin) AND NOT r.owes_events FROM %s r, pg_publication p WHERE r.slot_name = ? AND p.oid = ?""";
+
+    private PublicationAge() {}
+
+    static Publication review(Publication found, Queries queries, String slot, List<CatalogTable> tables)
+            throws SQLException {
+        for (CatalogTable table : tables) {
+            TableId registry = new TableId(table.id().schema(), table.id().name() + "_slot");
+            if (new CatalogReader(queries.connection()).isReadable(registry)
+                    && queries.first(REGISTRY, row -> true, registry.sql()).isPresent()) {
+                Optional<Boolean> later = queries.first(
+                        REGISTERED_LATER.formatted(registry.sql()), row -> row.getBoolean(1), slot, found.oid());
+                if (later.isPresent()) {
+                    return with(found, !later.get(), false);
+                }
+            }
+        }
+        boolean alone = queries.first(
+                        "SELECT FROM pg_replication_slots WHERE slot_name <> ? AND catalog_xmin IS NOT NULL",
+                        row -> true,
+                        slot)
+                .isEmpty();
+        return with(found, alone, !alone);
+    }
+
+    private static Publication with(Publication found, boolean younger, boolean unknown) {
+        return new Publication(found.oid(), found.operations(), found.viaRoot(), found.tables(), younger, unknown);
+    }
+}

@@ -1,0 +1,63 @@
+package io.outboxcdc.admin.internal.health;
+
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Adds the options that select a pipeline to the commands that a message suggests, so that they work as pasted. */
+public record CommandHints(Map<String, List<String>> options) {
+
+    private static final List<String> OF_LETTERS =
+            List.of("--connector", "--connector-config", "--table", "--topics", "--dead-letter-topic");
+
+    /** The selecting options that each command takes. */
+    public static final Map<String, List<String>> ACCEPTED = Map.of(
+            "status", List.of("--connector", "--slot", "--table"),
+            "doctor", List.of("--connector", "--connector-config"),
+            "verify", Stream.concat(OF_LETTERS.stream(), Stream.of("--slot")).toList(),
+            "deadletters list", OF_LETTERS,
+            "slot recover", List.of("--connector", "--topics", "--dead-letter-topic"),
+            "slot recreate", List.of("--connector", "--topics", "--dead-letter-topic"));
+
+    private static final Pattern COMMAND =
+            Pattern.compile("outboxctl (" + String.join("|", ACCEPTED.keySet()) + ")\\b(?! --connector| for its| is )");
+
+    public static CommandHints ofConnector(String name) {
+        return new CommandHints(Map.of("--connector", List.of(name)));
+    }
+
+    public static CommandHints of(ExpectedSlot slot) {
+        return slot.connector()
+                .map(connector -> ofConnector(connector.name()))
+                .orElseGet(() ->
+                        new CommandHints(Map.of("--slot", List.of(slot.slot()), "--table", List.of(slot.table()))));
+    }
+
+    /** An option as a shell takes it, with a leading space. */
+    public static String option(String name, String value) {
+        return " " + name + " " + (value.matches("[\\w./-]+") ? value : "'" + value.replace("'", "'\\''") + "'");
+    }
+
+    public String complete(String message) {
+        return COMMAND.matcher(message)
+                .replaceAll(command -> Matcher.quoteReplacement(command.group() + arguments(command.group(1))));
+    }
+
+    private String arguments(String command) {
+        return ACCEPTED.getOrDefault(command, List.of()).stream()
+                .filter(name -> !isDefault(name))
+                .flatMap(name -> options.getOrDefault(name, List.of()).stream().map(value -> option(name, value)))
+                .collect(Collectors.joining());
+    }
+
+    private boolean isDefault(String name) {
+        return name.matches("--(connector|slot|table)")
+                && options.getOrDefault(name, List.of()).stream()
+                        .allMatch(value -> value.matches("(public\\.)?outbox"));
+    }
+}
