@@ -100,6 +100,7 @@ final class ConnectHttp {
         return RetryPolicy.<HttpResponse<String>>builder()
                 .handleResultIf(response -> response != null
                         && (isStarting(response)
+                                || isRebalancing(response)
                                 || (response.statusCode() == HTTP_CONFLICT
                                         && !response.body().contains("already exists"))))
                 .abortOn(Exception.class)
@@ -107,6 +108,11 @@ final class ConnectHttp {
                 .withMaxRetries(timeout.toSeconds() < 10 ? 0 : -1)
                 .withMaxDuration(Duration.ofMillis(Math.max(200, timeout.toMillis() * 3 / 5)))
                 .build();
+    }
+
+    /** A worker that is about to rebalance answers 500, before it has acted on the request. */
+    private static boolean isRebalancing(HttpResponse<String> response) {
+        return response.statusCode() > HTTP_CONFLICT && response.body().contains("a rebalance is expected");
     }
 
     /** Until a worker has read its topics, its web server answers 404 to everything. Connect's own 404 has a JSON message. */

@@ -121,6 +121,22 @@ class ConnectReaderAnswersTest {
     }
 
     @Test
+    void aRequestJustBeforeARebalanceIsRetried() {
+        int[] requests = {0};
+        answer(exchange -> {
+            boolean first = requests[0]++ == 0;
+            String body = first ? "{\"message\": \"because a rebalance is expected\"}" : "{}";
+            exchange.sendResponseHeaders(first ? 500 : 200, body.length());
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        URI url = target(Set.of()).url();
+        ConnectClient client = new ConnectClient(url, Optional.empty(), Optional.empty(), Duration.ofMinutes(1));
+
+        assertThat(client.config("outbox")).contains(Map.of());
+    }
+
+    @Test
     void aWorkerThatGivesItsReasonIsQuoted() {
         answer(exchange -> {
             byte[] reason = "{\"message\": \"a rebalance is under way\"}".getBytes(StandardCharsets.UTF_8);
