@@ -106,11 +106,12 @@ public record KeptRows(Connection connection, TableId outbox) {
                         + " WHERE topic_id = ? AND record_partition = ?",
                 range.topicId(),
                 partition);
+        LetterOwners owners = LetterOwners.read(connection, List.of(outbox));
         kafka.read(range.from(next), records -> {
             List<DeadLetter> letters = records.stream()
                     .map(DeadLetter::new)
-                    .filter(letter -> letter.outbox(List.of(outbox)).isPresent()
-                            && letter.id().indexOf(0) < 0)
+                    .filter(letter ->
+                            owners.of(letter).isPresent() && letter.id().indexOf(0) < 0)
                     .toList();
             Set<UUID> resolved = DeadLetterJournal.of(connection, outbox)
                     .resolutions(letters)

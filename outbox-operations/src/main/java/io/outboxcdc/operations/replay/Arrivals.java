@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.read.HoldTables;
 import io.outboxcdc.admin.kafka.TopicScanner;
+import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Finds out what becomes of reinserted rows in Kafka. If Kafka cannot be read, the operation continues with a warning. Not thread-safe. */
 public final class Arrivals implements AutoCloseable {
@@ -41,6 +43,10 @@ public final class Arrivals implements AutoCloseable {
     private static final String COUNT = """
             SELECT sum(least(expected, events)), sum(least(expected, events + letters) - least(expected, events)),
                 count(*) FILTER (WHERE events + letters = 0 AND %s) FROM awaited""";
+
+    private static final String ADD = """
+            UPDATE awaited SET %1$s = %1$s + seen.count
+            FROM (SELECT id, count(*) FROM unnest(?::text[]) AS id GROUP BY id) AS seen WHERE seen.id = awaited.id""";
 
     private static final String ANY_DELIVERING =
             "SELECT bool_or(active AND confirmed_flush_lsn < ?::pg_lsn) IS NOT FALSE FROM pg_replication_slots WHERE slot_name = ANY (?)";
@@ -152,17 +158,8 @@ public final class Arrivals implements AutoCloseable {
     private Counts count(TopicScanner kafka, Predicate<ConsumerRecord<?, ?>> isOurs, String held) throws SQLException {
         List<TopicScanner.Range> ranges = ranges(kafka);
         kafka.read(ranges, records -> {
-            boolean letters =
-                    records.stream().anyMatch(record -> topics.deadLetters().contains(record.topic()));
-            Sql.execute(
-                    connection,
-                    "UPDATE awaited SET %1$s = %1$s + seen.count FROM (SELECT id, count(*) FROM unnest(?::text[]) AS id GROUP BY id) AS seen WHERE seen.id = awaited.id"
-                            .formatted(letters ? "letters" : "events"),
-                    (Object) records.stream()
-                            .filter(record -> letters || isOurs.test(record))
-                            .flatMap(record -> HeaderText.of(record.headers(), HeaderText.ID).stream())
-                            .filter(id -> id.indexOf(0) < 0)
-                            .toArray(String[]::new));
+            add("letters", records.stream().filter(topics::isDeadLetter));
+            add("events", records.stream().filter(record -> !topics.isDeadLetter(record) && isOurs.test(record)));
         });
         ranges.forEach(range -> next.put(range.partition(), range.end()));
         return Sql.first(
@@ -172,10 +169,17 @@ public final class Arrivals implements AutoCloseable {
                 .orElseThrow();
     }
 
+    private void add(String column, Stream<ConsumerRecord<byte[], byte[]>> records) throws SQLException {
+        String[] ids = records.flatMap(record -> HeaderText.of(record.headers(), HeaderText.ID).stream())
+                .filter(id -> id.indexOf(0) < 0)
+                .toArray(String[]::new);
+        Sql.execute(connection, ADD.formatted(column), (Object) ids);
+    }
+
     private List<TopicScanner.Range> ranges(TopicScanner kafka) {
         return kafka
                 .partitionRanges(kafka.partitions(
-                        topic -> isEventTopic(topic) || topics.deadLetters().contains(topic)))
+                        topic -> isEventTopic(topic) || Destination.matches(topics.deadLetters(), topic)))
                 .stream()
                 .map(range -> range.from(next.getOrDefault(range.partition(), 0L)))
                 .toList();

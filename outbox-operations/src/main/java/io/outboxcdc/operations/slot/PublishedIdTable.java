@@ -59,8 +59,7 @@ final class PublishedIdTable {
                             .map(record -> header(record, HeaderText.ID))
                             .toArray(String[]::new),
                     records.stream()
-                            .map(record ->
-                                    !publishedIds.eventTopics().deadLetters().contains(record.topic()))
+                            .map(record -> !publishedIds.eventTopics().isDeadLetter(record))
                             .toArray(Boolean[]::new),
                     records.stream().mapToInt(ReplayMarker::count).toArray(),
                     records.stream()
