@@ -222,7 +222,7 @@ public enum RouterOption {
             OptionKind.text("route", Check.oneOf(Choice.SnapshotEvents.class)),
             MEDIUM,
             "Whether to route or drop rows read by a snapshot. Use route with snapshot.mode=initial: drop"
-                    + " would lose the events committed before the snapshot."),
+                    + " would lose the events committed before the snapshot with the stock connector class."),
     ON_INVALID(
             "on.invalid.event",
             Group.SAFETY,
