@@ -72,5 +72,24 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>apicurio</id>
+      <activation>
+        <property>
+          <name>apicurio.version</name>
+        </property>
+      </activation>
+      <properties>
+        <!-- The worker provides these. -->
+        <excludeGroupIds>org.apache.kafka,com.fasterxml.jackson,org.slf4j,org.lz4,org.xerial.snappy,com.github.luben</excludeGroupIds>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.apicurio</groupId>
+          <artifactId>apicurio-registry-utils-converter</artifactId>
+          <version>${apicurio.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

@@ -34,7 +34,7 @@ final class Releases {
         }
     }
 
-    private static String fetch(String name, String goal, String property) throws IOException, InterruptedException {
+    static String fetch(String name, String goal, String property) throws IOException, InterruptedException {
         Path releases = Files.createDirectories(TestHome.path().resolve("integration-tests/target/releases"));
         Path folder = releases.resolve(name);
         if (Files.notExists(folder)) {

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.IntStream;
 
 import static io.outboxcdc.it.ConnectorVariant.ROUTER;
@@ -92,6 +93,7 @@ class SupportedVersionsIT {
         assertThat(Files.readString(log).substring(logged))
                 .contains("Reading slot ")
                 .doesNotContain("Cannot access the task", "Cannot read topic settings", "Cannot tune");
+        assertARejectedEventBecomesALetter();
     }
 
     @ParameterizedTest(name = "Connect {0}, Debezium {1}")
@@ -133,6 +135,22 @@ class SupportedVersionsIT {
                 SELECT gen_random_uuid(), '%1$s', '1', 'Happened', to_jsonb(nullif(n, %2$d)) FROM generate_series(0, 1000) n
                 """.formatted(name, INVALID_ROW));
         return connector;
+    }
+
+    private void assertARejectedEventBecomesALetter() throws Exception {
+        try (Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
+            ConvertedOutbox outbox = new ConvertedOutbox(pipeline.stack(), topics, name);
+            outbox.connector("""
+                    value.converter=IntegerConverter transforms=outbox,cast transforms.cast.spec=int32
+                    transforms.cast.type=org.apache.kafka.connect.transforms.Cast$Value""").deploy(connect());
+
+            UUID rejected = outbox.insert("1", "{}");
+
+            assertThat(outbox.await(outbox.events(), outbox.insert("1", "7")).value())
+                    .containsExactly(0, 0, 0, 7);
+            assertThat(Topics.headers(outbox.await(outbox.letters(), rejected)))
+                    .contains("outbox.error.reason=TRANSFORM_FAILED");
+        }
     }
 
     private String awaitFailure() {
