@@ -3,13 +3,15 @@
 --
 --   outbox.seq           insert order, which is an aggregate's commit order if writers lock its row. Existing rows
 --                        are numbered in transaction order
---   outbox.published_at  when the relay published the event; NULL if pending
+--   outbox.published_at  when the relay published the event; NULL if pending, infinity while it is held
 --   outbox.attempts      number of failed publish attempts
 --   outbox_shard         shards and their leases; batch is the last batch marked as published
+--   outbox_kept_row      events with an unresolved dead letter, whose rows retention keeps
 --   public.outbox_relay  running instances, which divide the shards among themselves
 --   outbox_relay, role   LOGIN: reads the outbox, marks and deletes its rows; cannot insert
 --
 -- This script also grants INSERT to writers. Events wait in the table until a relay runs.
+-- For on.invalid.event=hold, apply 55_holds.sql before it.
 --
 -- The default of published_at selects the publisher: without a default, the relay publishes. If a slot is registered
 -- when the column is added, the default is now(), and the connector keeps publishing until you follow
@@ -123,6 +125,31 @@ BEGIN
         leased_until timestamptz,
         batch        bigint      NOT NULL DEFAULT 0
     );
+    -- The note of the last batch with dead letters. It identifies the batch after a redrive has replaced some of its rows.
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'letter_batch') THEN
+        ALTER TABLE public.outbox_shard ADD COLUMN letter_batch text;
+    END IF;
+    -- As in 25_upkeep.sql, which the relay does not need otherwise.
+    IF to_regclass('public.outbox_kept_row') IS NULL THEN
+        CREATE TABLE public.outbox_kept_row (
+            event_id text        PRIMARY KEY,
+            kept_at  timestamptz NOT NULL DEFAULT clock_timestamp()
+        );
+        CREATE OR REPLACE FUNCTION public.outbox_keep_rows(event_ids text[]) RETURNS void
+        LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $rows$
+            INSERT INTO public.outbox_kept_row (event_id)
+            SELECT DISTINCT id FROM unnest(event_ids) AS id WHERE octet_length(id) BETWEEN 1 AND 2000 ORDER BY id
+            ON CONFLICT (event_id) DO UPDATE SET kept_at = excluded.kept_at
+        $rows$;
+        CALL public.outbox_adopt(ARRAY['public.outbox_kept_row'], ARRAY['public.outbox_keep_rows(text[])']);
+        REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]) FROM PUBLIC;
+    END IF;
+    GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_relay, outbox_monitor;
+    GRANT SELECT ON public.outbox_kept_row TO outbox_relay, outbox_monitor;
+    IF to_regclass('public.outbox_hold_decision') IS NOT NULL THEN
+        GRANT SELECT, INSERT, UPDATE, DELETE ON public.outbox_held TO outbox_relay;
+        GRANT SELECT, DELETE ON public.outbox_hold_decision TO outbox_relay;
+    END IF;
     CREATE TABLE IF NOT EXISTS public.outbox_relay (
         instance    text        PRIMARY KEY,
         alive_until timestamptz NOT NULL
@@ -231,7 +258,7 @@ BEGIN
     COMMENT ON TABLE public.outbox_shard IS 'Leases of the polling relay, and the last batch of each shard marked as published.';
     COMMENT ON TABLE public.outbox_relay IS 'Running instances of the polling relay.';
     COMMENT ON COLUMN public.outbox.published_at IS
-        'When the relay published the event; NULL if pending. If the column has a default, the relay ignores new events.';
+        'When the relay published the event; NULL if pending, infinity if held. If the column has a default, the relay ignores new events.';
 END
 $access$;
 

@@ -74,6 +74,10 @@ class RelayLimitsIT {
 
         JsonNode row = new ObjectMapper().readTree(letter.value());
         assertThat(Topics.header(letter, "outbox.error.reason")).isEqualTo("RECORD_TOO_LARGE");
+        assertThat(Topics.header(letter, "outbox.error.message")).contains(" of table Billing EU.Events");
+        assertThat(stack.number("SELECT count(*) FROM %s WHERE event_id = '%s'"
+                        .formatted(TABLE.related("kept_row").sql(), huge)))
+                .isOne();
         assertThat(row.path(column + "_omitted_bytes").asLong()).isEqualTo(bytes);
         assertThat(row.path("aggregate_type").asText()).isEqualTo("Invoice");
         topics.await("outbox.event.Invoice", next, SOON);

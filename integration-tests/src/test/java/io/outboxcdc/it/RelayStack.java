@@ -25,7 +25,7 @@ public final class RelayStack implements AutoCloseable {
 
     /** What sql/README.md says to apply without a slot. */
     private static final List<String> SCRIPTS =
-            List.of("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "65_polling.sql");
+            List.of("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "55_holds.sql", "65_polling.sql");
 
     private final LocalStack stack;
     private final Path folder;

@@ -4,8 +4,11 @@ import io.outboxcdc.relay.config.Configuration;
 import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.relay.database.CleanUp;
+import io.outboxcdc.relay.database.LetterRows;
 import io.outboxcdc.relay.database.OutboxLayout;
+import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.relay.database.WakeUpCalls;
+import io.outboxcdc.relay.hold.HoldChecks;
 import io.outboxcdc.relay.publish.Topics;
 import io.outboxcdc.relay.serve.Counts;
 import io.outboxcdc.relay.serve.Pages;
@@ -92,6 +95,16 @@ public final class PollingRelay implements AutoCloseable {
             layout = OutboxLayout.read(connection, configuration.database().table(), configuration.columns(), problems)
                     .orElseThrow(
                             () -> new ConfigurationException("The database " + configuration.database(), problems));
+            Statements sql = new Statements(connection, layout.table());
+            HoldChecks.atStart(sql, layout, configuration.holdLimit().isPresent())
+                    .ifPresent(problems::add);
+            if (!problems.isEmpty()) {
+                throw new ConfigurationException("The database " + configuration.database(), problems);
+            }
+            if (!LetterRows.isInstalled(sql)) {
+                LOG.warn("The installed SQL is outdated, so retention also deletes the rows of unresolved dead letters."
+                        + " Apply sql/65_polling.sql with outbox.polling=on.");
+            }
         }
         checkColumns(layout, configuration);
         if (!layout.role().endsWith("outbox_relay")) {

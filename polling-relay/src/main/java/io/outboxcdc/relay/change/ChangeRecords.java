@@ -60,6 +60,11 @@ public final class ChangeRecords {
                 .build();
     }
 
+    /** As the router names it in a dead letter. */
+    public String tableName() {
+        return table.schema() + "." + table.table();
+    }
+
     /** In the order of the values of {@link EventRow}. */
     public List<OutboxColumn> columns() {
         return columns;

@@ -2,10 +2,14 @@ package io.outboxcdc.relay.config;
 
 import io.outboxcdc.relay.database.Database;
 import io.outboxcdc.relay.publish.KafkaSettings;
+import io.outboxcdc.router.internal.config.Choice;
+import io.outboxcdc.router.internal.config.Settings;
+import io.outboxcdc.router.internal.validate.SettingsReader;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /**
  * What the relay is to do.
@@ -32,6 +36,14 @@ public record Configuration(
     public Configuration {
         columns = List.copyOf(columns);
         router = Map.copyOf(router);
+    }
+
+    /** How many aggregates may be held; empty unless {@code on.invalid.event} is {@code hold}. */
+    public OptionalInt holdLimit() {
+        Settings settings = SettingsReader.read(router);
+        return settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD
+                ? OptionalInt.of(settings.maxHeldAggregates())
+                : OptionalInt.empty();
     }
 
     /** Topics that are the relay's own matter. */

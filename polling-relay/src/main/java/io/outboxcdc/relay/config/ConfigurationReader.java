@@ -2,7 +2,9 @@ package io.outboxcdc.relay.config;
 
 import io.outboxcdc.relay.database.Database;
 import io.outboxcdc.relay.publish.KafkaSettings;
-import io.outboxcdc.router.OutboxRouter;
+import io.outboxcdc.router.internal.config.Choice;
+import io.outboxcdc.router.internal.config.Settings;
+import io.outboxcdc.router.internal.validate.SettingsReader;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.DatabaseOptions;
@@ -12,7 +14,6 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.common.config.types.Password;
-import org.apache.kafka.connect.source.SourceRecord;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,7 +98,7 @@ public final class ConfigurationReader {
         checkKafka();
         readTable();
         try {
-            new OutboxRouter<SourceRecord>().configure(router());
+            checkHold(SettingsReader.read(router()));
         } catch (ConfigException e) {
             file.problem("options that begin with " + RelayOption.ROUTER + ": " + e.getMessage());
         }
@@ -105,6 +106,17 @@ public final class ConfigurationReader {
                 && values.get(RelayOption.POLL_MAX.key()) instanceof Long poll
                 && poll > lease) {
             file.problem(RelayOption.POLL_MAX.key() + " must not exceed " + RelayOption.LEASE.key());
+        }
+    }
+
+    /** Rows with one key in another column would be in different shards. */
+    private void checkHold(Settings router) {
+        if (router.onInvalidEvent() == Choice.OnInvalidEvent.HOLD
+                && !(router.columns().id().equals("id")
+                        && router.columns().key().contains("aggregate_id"))) {
+            file.problem(
+                    "HOLD_UNSUPPORTED: the relay holds events by the columns id and aggregate_id. Remove"
+                            + " router.table.field.event.id and router.table.field.event.key, or change router.on.invalid.event");
         }
     }
 

@@ -8,6 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -38,7 +39,8 @@ public record BatchNote(long number, List<Long> seqs, long digest) {
     }
 
     /** The note of a batch. */
-    public static BatchNote of(long number, List<EventRow> rows) {
+    public static BatchNote of(long number, List<EventRow> published) {
+        List<EventRow> rows = bySeq(published);
         return new BatchNote(
                 number,
                 rows.stream().map(EventRow::seq).toList(),
@@ -58,6 +60,22 @@ public record BatchNote(long number, List<Long> seqs, long digest) {
 
     /** How many of these rows, from the first on, one note has room for. */
     public static int fitting(List<EventRow> rows) {
+        int count = rows.size();
+        while (true) {
+            int fitting = fittingBySeq(bySeq(rows.subList(0, count)));
+            if (fitting == count) {
+                return count;
+            }
+            count = fitting;
+        }
+    }
+
+    /** A redriven row is published before followers with lower seqs. */
+    private static List<EventRow> bySeq(List<EventRow> rows) {
+        return rows.stream().sorted(Comparator.comparingLong(EventRow::seq)).toList();
+    }
+
+    private static int fittingBySeq(List<EventRow> rows) {
         int room = (MOST_CHARACTERS - LONGEST_HEAD) / 4 * 3;
         long before = 0;
         int count = 0;

@@ -14,7 +14,7 @@ import java.util.StringJoiner;
  * <p>The stored size of a compressed value says little, and measuring JSON means converting it to text. So the query converts one row
  * at a time, returns that text, and stops at the byte limit. A window function would convert the rows after the limit too.
  */
-final class BatchQuery {
+public final class BatchQuery {
 
     /** The index of the first routed column's value. */
     static final int FIRST_COLUMN = 7;
@@ -27,7 +27,7 @@ final class BatchQuery {
     private static final String ID = "left(aggregate_id::text, 2000)";
 
     /** Parameters: the blocked types and ids. */
-    static final String NOT_BLOCKED =
+    public static final String NOT_BLOCKED =
             "(coalesce(%s, ''), coalesce(%s, '')) NOT IN (SELECT * FROM unnest(?::text[], ?::text[]))"
                     .formatted(TYPE, ID);
 

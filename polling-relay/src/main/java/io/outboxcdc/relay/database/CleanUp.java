@@ -1,7 +1,6 @@
 package io.outboxcdc.relay.database;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 
@@ -20,20 +19,31 @@ public final class CleanUp {
 
     /** Removes one batch of what is old enough, and returns how many there were. */
     public int run() throws SQLException {
-        // created_at has the index; a row that waited long is kept for the retention from its publication on.
-        try (Connection connection = database.connect();
-                PreparedStatement delete = connection.prepareStatement(
-                        """
-                        DELETE FROM %1$s WHERE ctid = ANY (ARRAY(
-                            SELECT ctid FROM %1$s
-                            WHERE created_at < now() - ? * interval '1 millisecond'
-                                AND published_at < now() - ? * interval '1 millisecond'
-                            ORDER BY created_at LIMIT ? FOR UPDATE SKIP LOCKED))""".formatted(database.table().sql()))) {
-            delete.setLong(1, retention.toMillis());
-            delete.setLong(2, retention.toMillis());
-            delete.setInt(3, batchRows);
-            return delete.executeUpdate();
+        try (Connection connection = database.connect()) {
+            Statements sql = new Statements(connection, database.table());
+            String unneeded = notListed(sql, "kept_row", "kept_at") + notListed(sql, "held", "hold_key");
+            // created_at has the index; a row that waited long is kept for the retention from its publication on.
+            return sql.run("""
+                    DELETE FROM {outbox} WHERE ctid = ANY (ARRAY(
+                        SELECT ctid FROM {outbox} AS event
+                        WHERE created_at < now() - ? * interval '1 millisecond'
+                            AND published_at < now() - ? * interval '1 millisecond'%s
+                        ORDER BY created_at LIMIT ? FOR UPDATE SKIP LOCKED))
+                    RETURNING 1""".formatted(unneeded), retention.toMillis(), retention.toMillis(), batchRows)
+                    .size();
         }
+    }
+
+    /** Spares the rows that dead letters and holds need. Older SQL lacks these tables. */
+    private static String notListed(Statements sql, String suffix, String marker) throws SQLException {
+        if (!sql.has(suffix, marker)) {
+            return "";
+        }
+        if (!sql.may("SELECT", suffix)) {
+            throw new SQLException("The relay cannot read " + sql.table().related(suffix)
+                    + ", which lists rows to keep. Apply sql/65_polling.sql with outbox.polling=on.");
+        }
+        return " AND NOT EXISTS (SELECT FROM {outbox_" + suffix + "} WHERE event_id = event.id::text OFFSET 0)";
     }
 
     /** How many a full batch has: then there may be more. */

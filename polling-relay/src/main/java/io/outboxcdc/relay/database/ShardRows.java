@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 
 /**
  * The events of one shard. There is no cursor: each time the lowest unpublished ones are read, so that a transaction that
@@ -58,16 +57,32 @@ public final class ShardRows {
             throws SQLException {
         String candidates = "SELECT ctid FROM %s WHERE %s AND %s ORDER BY seq LIMIT ?"
                 .formatted(table.sql(), ofShard, blocked.isEmpty() ? "true" : BatchQuery.NOT_BLOCKED);
+        return blocked.isEmpty()
+                ? query(candidates, fetchLimit, shard, mostRows, mostBytes)
+                : query(
+                        candidates,
+                        fetchLimit,
+                        shard,
+                        AggregateKey.parts(blocked, AggregateKey::type),
+                        AggregateKey.parts(blocked, AggregateKey::id),
+                        mostRows,
+                        mostBytes);
+    }
+
+    /** The first of these events, in the given order, with the limits of {@link #read}. */
+    public List<EventRow> readByIds(List<String> ids, long mostBytes, long fetchLimit) throws SQLException {
+        String candidates = """
+                SELECT (SELECT ctid FROM %s WHERE id = given.id)
+                FROM unnest(?::uuid[]) WITH ORDINALITY AS given (id, nth) ORDER BY nth""".formatted(table.sql());
+        return query(candidates, fetchLimit, ids.toArray(String[]::new), mostBytes);
+    }
+
+    private List<EventRow> query(String candidates, long fetchLimit, Object... parameters) throws SQLException {
         try (PreparedStatement read =
                 connection.prepareStatement(BatchQuery.sql(table, columns, candidates, fetchLimit))) {
-            int parameter = 0;
-            read.setInt(++parameter, shard);
-            if (!blocked.isEmpty()) {
-                read.setArray(++parameter, texts(blocked, AggregateKey::type));
-                read.setArray(++parameter, texts(blocked, AggregateKey::id));
+            for (int i = 0; i < parameters.length; i++) {
+                read.setObject(i + 1, parameters[i]);
             }
-            read.setInt(++parameter, mostRows);
-            read.setLong(++parameter, mostBytes);
             List<EventRow> events = new ArrayList<>();
             try (ResultSet row = read.executeQuery()) {
                 requireSameTypes(row.getMetaData());
@@ -171,18 +186,6 @@ public final class ShardRows {
                 row.getObject(6, OffsetDateTime.class).toInstant(),
                 values,
                 unfetched);
-    }
-
-    /** NULL and empty wait together: neither is in a table that has its checks. */
-    private Array texts(Set<AggregateKey> keys, Function<AggregateKey, @Nullable String> part) throws SQLException {
-        return connection.createArrayOf(
-                "text",
-                keys.stream()
-                        .map(key -> {
-                            String text = part.apply(key);
-                            return text == null ? "" : text;
-                        })
-                        .toArray());
     }
 
     private Array numbers(List<Long> seqs) throws SQLException {

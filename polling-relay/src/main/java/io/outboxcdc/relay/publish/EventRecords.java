@@ -2,16 +2,24 @@ package io.outboxcdc.relay.publish;
 
 import io.outboxcdc.relay.change.ChangeRecords;
 import io.outboxcdc.relay.core.EventRow;
+import io.outboxcdc.relay.core.Letter;
 import io.outboxcdc.router.OutboxConverter;
 import io.outboxcdc.router.OutboxRouter;
+import io.outboxcdc.router.internal.config.Choice;
+import io.outboxcdc.router.internal.config.Settings;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.validate.SettingsReader;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.StringConverter;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Events as Kafka gets them: by the router and the converters that the shipped connector has, so that both ways publish
@@ -23,6 +31,7 @@ public final class EventRecords {
     static final String DEAD_LETTER_HEADER = "outbox.error.reason";
 
     private final ChangeRecords changes;
+    private final String deadLetterTopic;
     private final OversizedRows oversized;
     private final OutboxRouter<SourceRecord> router = new OutboxRouter<>();
     private final OutboxConverter keys = new OutboxConverter();
@@ -37,10 +46,17 @@ public final class EventRecords {
      */
     public EventRecords(ChangeRecords changes, Map<String, String> options) {
         this.changes = changes;
-        router.configure(options);
+        Settings settings = SettingsReader.read(options);
+        deadLetterTopic = settings.deadLetterTopic();
+        Map<String, String> routing = new HashMap<>(options);
+        if (settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD) {
+            // The relay holds by itself.
+            routing.put("on.invalid.event", "dead-letter");
+        }
+        router.configure(routing);
         keys.configure(Map.of(), true);
         values.configure(Map.of(), false);
-        oversized = new OversizedRows(changes.columns(), options);
+        oversized = new OversizedRows(changes.tableName(), changes.columns(), options);
     }
 
     /** A value with more bytes than this makes its row a dead letter, and need not be fetched. */
@@ -76,8 +92,13 @@ public final class EventRecords {
                 written);
     }
 
-    /** Whether a record is a dead letter. */
-    public static boolean isDeadLetter(ProducerRecord<byte[], byte[]> record) {
-        return record.headers().lastHeader(DEAD_LETTER_HEADER) != null;
+    /** The row's dead letter, if its record is one. The router sends no event to that topic. */
+    public Optional<Letter> letter(EventRow row, ProducerRecord<byte[], byte[]> record) {
+        if (!record.topic().equals(deadLetterTopic)) {
+            return Optional.empty();
+        }
+        String reason =
+                new String(record.headers().lastHeader(DEAD_LETTER_HEADER).value(), StandardCharsets.UTF_8);
+        return Optional.of(new Letter(row, DeadLetterReason.valueOf(reason)));
     }
 }

@@ -27,12 +27,14 @@ final class OversizedRows {
     private static final int ALWAYS_KEPT_BYTES = 64;
 
     private final List<OutboxColumn> columns;
+    private final String table;
     private final String topic;
     private final String keyColumn;
     private final long maxRecordBytes;
     private final boolean fails;
 
-    OversizedRows(List<OutboxColumn> columns, Map<String, String> router) {
+    OversizedRows(String table, List<OutboxColumn> columns, Map<String, String> router) {
+        this.table = table;
         this.columns = columns;
         this.topic = requireNonNull(router.get("dead.letter.topic")).strip();
         this.keyColumn =
@@ -49,8 +51,9 @@ final class OversizedRows {
     ProducerRecord<byte[], byte[]> deadLetter(EventRow row, Instant now) {
         DeadLetterReason reason = DeadLetterReason.RECORD_TOO_LARGE;
         Map.Entry<String, Long> largest = Collections.max(row.unfetched().entrySet(), Map.Entry.comparingByValue());
-        String message = reason + ": row " + row.id() + ", column " + largest.getKey() + ": the value has "
-                + largest.getValue() + " bytes and max.record.bytes is " + maxRecordBytes + ". " + reason.remedy;
+        String message = reason + ": row " + row.id() + " of table " + table + ", column " + largest.getKey()
+                + ": the value has " + largest.getValue() + " bytes and max.record.bytes is " + maxRecordBytes + ". "
+                + reason.remedy;
         if (fails) {
             throw new DataException(message);
         }

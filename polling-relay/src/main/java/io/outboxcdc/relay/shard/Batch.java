@@ -2,6 +2,7 @@ package io.outboxcdc.relay.shard;
 
 import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.EventRow;
+import io.outboxcdc.relay.core.Letter;
 import io.outboxcdc.relay.publish.EventRecords;
 import io.outboxcdc.relay.publish.Topics;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -9,12 +10,14 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Events that go into one transaction, and those that cannot. When one cannot, the later ones of its aggregate are left
@@ -23,20 +26,29 @@ import java.util.Set;
 final class Batch {
 
     /** Events of one transaction with their records, each in the same place. */
-    record Part(List<EventRow> rows, List<ProducerRecord<byte[], byte[]>> records) {}
+    record Part(List<EventRow> rows, List<ProducerRecord<byte[], byte[]>> records, List<Letter> letters) {}
 
     private final List<EventRow> rows = new ArrayList<>();
     private final List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
     private final Map<EventRow, String> failures = new LinkedHashMap<>();
     private final Set<AggregateKey> stopped = new HashSet<>();
+    private final Map<Long, Letter> letters = new HashMap<>();
 
     private Batch() {}
 
-    static Batch of(List<EventRow> next, EventRecords records, Topics topics, Instant now) {
+    /** If {@code holding}, the followers of a dead letter are left out too. The next poll queues them. */
+    static Batch of(List<EventRow> next, EventRecords records, Topics topics, Instant now, boolean holding) {
+        Set<AggregateKey> held = new HashSet<>();
         Batch batch = new Batch();
         for (EventRow row : next) {
-            if (!batch.stopped.contains(row.aggregate())) {
+            if (!batch.stopped.contains(row.aggregate())
+                    && !held.contains(row.aggregate())
+                    && !held.contains(row.aggregate().ofAnyType())) {
                 batch.add(row, records, topics, now);
+                Letter letter = batch.letters.get(row.seq());
+                if (holding && letter != null) {
+                    letter.holds().ifPresent(held::add);
+                }
             }
         }
         return batch;
@@ -50,6 +62,7 @@ final class Batch {
             fail(row, String.valueOf(e.getMessage()));
             return;
         }
+        made.letter(row, record).ifPresent(letter -> letters.put(row.seq(), letter));
         Optional<String> problem = topics.problem(record.topic(), record.partition());
         if (problem.isPresent()) {
             fail(row, problem.get());
@@ -70,7 +83,13 @@ final class Batch {
     /** The first events, to be published together. */
     Part first(int most) {
         int size = Math.min(most, rows.size());
-        return new Part(List.copyOf(rows.subList(0, size)), List.copyOf(records.subList(0, size)));
+        return new Part(
+                List.copyOf(rows.subList(0, size)),
+                List.copyOf(records.subList(0, size)),
+                rows.stream()
+                        .limit(size)
+                        .flatMap(row -> Stream.ofNullable(letters.get(row.seq())))
+                        .toList());
     }
 
     /** Takes out the first events. */
@@ -96,6 +115,13 @@ final class Batch {
                 records.add(allRecords.get(i));
             }
         }
+    }
+
+    /** The dead letters that could not be published. */
+    List<Letter> failedLetters() {
+        return failures.keySet().stream()
+                .flatMap(row -> Stream.ofNullable(letters.get(row.seq())))
+                .toList();
     }
 
     /** The events that failed, with what is against them. */

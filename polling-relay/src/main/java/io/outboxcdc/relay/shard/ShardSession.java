@@ -9,6 +9,10 @@ import io.outboxcdc.relay.database.OutboxLayout;
 import io.outboxcdc.relay.database.ShardRows;
 import io.outboxcdc.relay.database.ShardTable;
 import io.outboxcdc.relay.database.Sleep;
+import io.outboxcdc.relay.database.Statements;
+import io.outboxcdc.relay.hold.HoldChecks;
+import io.outboxcdc.relay.hold.HoldLimitException;
+import io.outboxcdc.relay.hold.Holds;
 import io.outboxcdc.relay.publish.EventRecords;
 import io.outboxcdc.relay.publish.Publication;
 import io.outboxcdc.relay.publish.Refusals;
@@ -26,7 +30,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * One shard, from taking it over to the first failure of database or Kafka. Each event is published once, however many
@@ -50,24 +56,27 @@ final class ShardSession implements AutoCloseable {
     private static final int MOST_TOLD = 10;
 
     private final RelayContext context;
-    private final int shard;
     private final BlockedAggregates blocked;
     private final Connection connection;
     private final ShardRows rows;
     private final EventRecords records;
     private final Publication publication;
     private final Sleep sleep;
-    private long number;
+    private final boolean holding;
+    private final Holds holds;
+    private final ShardProgress progress;
 
     private ShardSession(
             RelayContext context,
-            int shard,
+            Lease lease,
             BlockedAggregates blocked,
             Connection connection,
             OutboxLayout layout,
-            Publication publication) {
+            Publication publication,
+            long marked)
+            throws SQLException {
         this.context = context;
-        this.shard = shard;
+        int shard = lease.shard();
         this.blocked = blocked;
         this.connection = connection;
         this.rows = new ShardRows(connection, shard, layout);
@@ -75,6 +84,19 @@ final class ShardSession implements AutoCloseable {
                 context.configuration(), layout, context.configuration().router());
         this.publication = publication;
         this.sleep = new Sleep(connection, context.table(), shard);
+        Statements sql = new Statements(connection, context.table());
+        OptionalInt holdLimit = context.configuration().holdLimit();
+        this.holding = holdLimit.isPresent();
+        this.holds = new Holds(sql, lease, layout.shards(), holdLimit.orElse(0));
+        this.progress = new ShardProgress(sql, lease, rows, holds, marked);
+        // A process that freezes in a fenced transaction would keep others from taking the shard.
+        sql.run("SET idle_in_transaction_session_timeout = "
+                + context.configuration().lease().toMillis());
+        if (holding) {
+            holds.resume();
+        } else {
+            HoldChecks.requireNone(sql, layout.shards(), shard);
+        }
     }
 
     /**
@@ -108,15 +130,19 @@ final class ShardSession implements AutoCloseable {
         });
         Publication publication = new Publication(configuration.kafka(), configuration.name(), lease.shard(), position);
         try {
-            ShardSession session = new ShardSession(context, lease.shard(), blocked, connection, layout, publication);
             OptionalLong marked = ShardTable.batch(connection, context.table(), lease);
             if (marked.isEmpty()) {
-                session.close();
+                publication.close();
+                connection.close();
                 return Optional.empty();
             }
-            session.number = marked.getAsLong();
+            ShardSession session =
+                    new ShardSession(context, lease, blocked, connection, layout, publication, marked.getAsLong());
             session.sleep.endWhenSilentFor(silence(configuration));
-            session.markWhatWasPublished(lease);
+            Optional<BatchNote> last = publication.lastNote();
+            if (last.isPresent()) {
+                context.counts().add(RelayMetric.RECOVERED, session.progress.recover(last.get()));
+            }
             return Optional.of(session);
         } catch (SQLException | RuntimeException e) {
             publication.close();
@@ -141,32 +167,6 @@ final class ShardSession implements AutoCloseable {
         return configuration.lease().plus(configuration.pauses().longestPoll()).multipliedBy(3);
     }
 
-    private void markWhatWasPublished(Lease lease) throws SQLException {
-        Optional<BatchNote> last = publication.lastNote();
-        if (last.isEmpty() || last.get().number() == number) {
-            return;
-        }
-        BatchNote note = last.get();
-        if (note.number() == number + 1) {
-            List<String> unmarked = rows.unmarked(note);
-            if (unmarked.size() == note.seqs().size() && BatchNote.digest(unmarked) == note.digest()) {
-                mark(note);
-                context.counts().add(RelayMetric.RECOVERED, note.seqs().size());
-                return;
-            }
-        }
-        if (!ShardTable.batch(connection, context.table(), lease).equals(OptionalLong.of(number))) {
-            // Published with this number again, what comes next would look as if it were marked.
-            throw new SQLException("The previous session has just marked its last batch");
-        }
-        LOG.warn(
-                "Shard {}: Kafka's last batch {} does not follow the database's last batch {}, or has different"
-                        + " events. Was either restored or replaced? Unmarked events will be published.",
-                shard,
-                note.number(),
-                number);
-    }
-
     /**
      * Publishes the next events.
      *
@@ -177,12 +177,23 @@ final class ShardSession implements AutoCloseable {
     int publishNext() throws SQLException {
         Configuration.Batches most = context.configuration().batches();
         Instant now = context.clock().instant();
-        List<EventRow> next = rows.read(blocked.at(now), most.mostRows(), most.mostBytes(), records.fetchLimit());
-        if (next.isEmpty()) {
-            return 0;
-        }
-        Batch batch = Batch.of(next.subList(0, BatchNote.fitting(next)), records, context.topics(), now);
+        Set<AggregateKey> waiting = blocked.at(now);
+        List<EventRow> next = rows.read(waiting, most.mostRows(), most.mostBytes(), records.fetchLimit());
+        List<EventRow> free = holds.admit(next);
+        int released = publish(
+                holds.release(
+                        waiting, most.mostRows(), ids -> rows.readByIds(ids, most.mostBytes(), records.fetchLimit())),
+                now);
+        publish(free, now);
+        return Math.max(next.size() + released, holds.isReleasing() ? 1 : 0);
+    }
+
+    private int publish(List<EventRow> next, Instant now) throws SQLException {
+        Batch batch = Batch.of(next.subList(0, BatchNote.fitting(next)), records, context.topics(), now, holding);
         publish(batch);
+        if (holding) {
+            progress.holdUnpublished(batch.failedLetters());
+        }
         block(batch.failures());
         return next.size();
     }
@@ -192,13 +203,23 @@ final class ShardSession implements AutoCloseable {
         int most = batch.size();
         while (!batch.isEmpty()) {
             Batch.Part part = batch.first(most);
-            BatchNote note = BatchNote.of(number + 1, part.rows());
+            BatchNote note;
+            try {
+                note = progress.prepare(part, holding);
+            } catch (HoldLimitException e) {
+                // Everything before the letter that exceeds the limit is still published.
+                most = part.rows().size() / 2;
+                if (most == 0) {
+                    throw e;
+                }
+                continue;
+            }
             Map<Integer, Exception> refused = publication.publish(part.records(), note);
             if (refused.isEmpty()) {
-                mark(note);
+                progress.mark(note);
                 count(part);
                 batch.remove(part);
-                most *= 2;
+                most = part.rows().size() * 2;
             } else if (refused.size() == 1 || refused.values().stream().allMatch(Refusals::isOfRecordAlone)) {
                 batch.leaveOut(refused);
             } else {
@@ -217,25 +238,10 @@ final class ShardSession implements AutoCloseable {
         return blocked.at(context.clock().instant()).size();
     }
 
-    private void mark(BatchNote note) throws SQLException {
-        int marked = rows.mark(note);
-        if (marked != note.seqs().size()) {
-            throw new SQLException("Batch " + note.number() + " of shard " + shard + " has "
-                    + note.seqs().size() + " events, but " + marked
-                    + " were marked as published: another instance marked the batch, or rows were changed manually.");
-        }
-        number = note.number();
-    }
-
     private void count(Batch.Part part) {
         context.counts().add(RelayMetric.PUBLISHED, part.rows().size());
         context.counts().add(RelayMetric.BATCHES, 1);
-        context.counts()
-                .add(
-                        RelayMetric.DEAD_LETTERS,
-                        part.records().stream()
-                                .filter(EventRecords::isDeadLetter)
-                                .count());
+        context.counts().add(RelayMetric.DEAD_LETTERS, part.letters().size());
     }
 
     private void block(Map<EventRow, String> failures) throws SQLException {

@@ -1,0 +1,34 @@
+package io.outboxcdc.relay.database;
+
+import io.outboxcdc.relay.core.BatchNote;
+import io.outboxcdc.relay.core.Letter;
+
+import java.sql.SQLException;
+import java.util.List;
+
+/** What the database must know about a batch with dead letters before Kafka commits it. Does nothing on older SQL. */
+public record LetterRows(Statements sql, int shard) {
+
+    /** Not cached, so that an upgrade of the SQL needs no restart. */
+    public static boolean isInstalled(Statements sql) throws SQLException {
+        return sql.has("shard", "letter_batch");
+    }
+
+    /** Exempts the rows from retention, and stores the batch's note. */
+    public void announce(List<Letter> letters, BatchNote note) throws SQLException {
+        if (isInstalled(sql)) {
+            Object ids = letters.stream().map(letter -> letter.row().id()).toArray(String[]::new);
+            sql.run("SELECT {outbox_keep_rows}(?::text[])", ids);
+            sql.run("UPDATE {outbox_shard} SET letter_batch = ? WHERE shard = ?", note.text(), shard);
+        }
+    }
+
+    /**
+     * Whether the note is about this database's rows. Its digest cannot prove that once a redrive has replaced one of them, which is
+     * possible as soon as Kafka has the letter.
+     */
+    public boolean wasAnnounced(BatchNote note) throws SQLException {
+        return isInstalled(sql)
+                && sql.exists("SELECT FROM {outbox_shard} WHERE shard = ? AND letter_batch = ?", shard, note.text());
+    }
+}

@@ -1,0 +1,85 @@
+package io.outboxcdc.relay.database;
+
+import io.outboxcdc.sql.TableName;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Runs SQL in which <code>{outbox}</code> and <code>{outbox_suffix}</code> stand for the outbox and its related objects. */
+public record Statements(Connection connection, TableName table) {
+
+    private static final Pattern NAME = Pattern.compile("\\{outbox(?:_(\\w+))?}");
+
+    /** The body of a transaction. */
+    public interface Work<T> {
+        T run() throws SQLException;
+    }
+
+    /** The first column of each row; empty for a statement without a result. */
+    public List<String> run(String sql, Object... parameters) throws SQLException {
+        String named = NAME.matcher(sql)
+                .replaceAll(name ->
+                        Matcher.quoteReplacement((name.group(1) == null ? table : table.related(name.group(1))).sql()));
+        try (PreparedStatement statement = connection.prepareStatement(named)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setObject(i + 1, parameters[i]);
+            }
+            List<String> values = new ArrayList<>();
+            if (statement.execute()) {
+                try (ResultSet row = statement.getResultSet()) {
+                    while (row.next()) {
+                        values.add(row.getString(1));
+                    }
+                }
+            }
+            return values;
+        }
+    }
+
+    public boolean exists(String query, Object... parameters) throws SQLException {
+        return !run("SELECT 1 WHERE EXISTS (" + query + ")", parameters).isEmpty();
+    }
+
+    /** Whether the installed SQL has this column of a related table. */
+    public boolean has(String suffix, String column) throws SQLException {
+        return exists(
+                "SELECT FROM pg_attribute WHERE attrelid = to_regclass(?) AND attname = ?",
+                table.related(suffix).sql(),
+                column);
+    }
+
+    /** Whether a related table exists and the role has this privilege on it. */
+    public boolean may(String privilege, String suffix) throws SQLException {
+        return exists(
+                "SELECT WHERE has_table_privilege(to_regclass(?), ?)",
+                table.related(suffix).sql(),
+                privilege);
+    }
+
+    /** One transaction, during which nobody can take the shard over. Fails if that has already happened. */
+    public <T> T fenced(Lease lease, Work<T> work) throws SQLException {
+        connection.setAutoCommit(false);
+        try {
+            if (!exists(
+                    "SELECT FROM {outbox_shard} WHERE shard = ? AND epoch = ? FOR UPDATE",
+                    lease.shard(),
+                    lease.epoch())) {
+                throw new SQLException("Shard " + lease.shard() + " was taken over by another instance");
+            }
+            T result = work.run();
+            connection.commit();
+            return result;
+        } finally {
+            if (!connection.isClosed()) {
+                connection.rollback();
+                connection.setAutoCommit(true);
+            }
+        }
+    }
+}

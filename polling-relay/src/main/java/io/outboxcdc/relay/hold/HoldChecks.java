@@ -1,0 +1,47 @@
+package io.outboxcdc.relay.hold;
+
+import io.outboxcdc.relay.database.LetterRows;
+import io.outboxcdc.relay.database.OutboxLayout;
+import io.outboxcdc.relay.database.Statements;
+
+import java.sql.SQLException;
+import java.util.Optional;
+
+/** Refuses to publish where that would strand held events, or let later ones overtake them. */
+public final class HoldChecks {
+
+    private static final String REMAIN = "HOLDS_REMAIN: aggregates are still held."
+            + " Set router.on.invalid.event=hold until their dead letters are redriven or discarded.";
+
+    private HoldChecks() {}
+
+    /** Why an instance must not start. */
+    public static Optional<String> atStart(Statements sql, OutboxLayout layout, boolean holding) throws SQLException {
+        if (holding && !(sql.may("INSERT", "held") && LetterRows.isInstalled(sql))) {
+            return Optional.of("HOLD_TABLES_MISSING: router.on.invalid.event=hold needs "
+                    + sql.table().related("held")
+                    + " and privileges on it. Apply sql/55_holds.sql, then sql/65_polling.sql with outbox.polling=on.");
+        }
+        if (!isReadable(sql)) {
+            return Optional.empty();
+        }
+        if (!layout.takenOver()
+                && sql.exists("SELECT FROM {outbox_held} WHERE slot_name <> '' AND removed_step IS NULL")) {
+            return Optional.of("HOLDS_REMAIN: a connector still holds aggregates in "
+                    + sql.table().related("waiting")
+                    + ", and the relay cannot release them. Run that connector until their dead letters are resolved.");
+        }
+        return !holding && sql.exists(HoldSql.ANY) ? Optional.of(REMAIN) : Optional.empty();
+    }
+
+    /** For an instance that does not hold: it may get the shard from one that does. */
+    public static void requireNone(Statements sql, int shards, int shard) throws SQLException {
+        if (isReadable(sql) && sql.exists(HoldSql.ANY_OF_SHARD, shards, shard)) {
+            throw new SQLException(REMAIN);
+        }
+    }
+
+    private static boolean isReadable(Statements sql) throws SQLException {
+        return sql.has("held", "hold_key") && sql.may("SELECT", "held");
+    }
+}

@@ -1,0 +1,105 @@
+package io.outboxcdc.relay.shard;
+
+import io.outboxcdc.relay.core.BatchNote;
+import io.outboxcdc.relay.core.Letter;
+import io.outboxcdc.relay.database.Lease;
+import io.outboxcdc.relay.database.LetterRows;
+import io.outboxcdc.relay.database.ShardRows;
+import io.outboxcdc.relay.database.ShardTable;
+import io.outboxcdc.relay.database.Statements;
+import io.outboxcdc.relay.hold.Holds;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** The database's side of each batch, before and after Kafka commits it. Not thread-safe. */
+final class ShardProgress {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShardProgress.class);
+
+    private final Statements sql;
+    private final Lease lease;
+    private final ShardRows rows;
+    private final LetterRows letterRows;
+    private final Holds holds;
+    private long number;
+
+    /** {@code number} is that of the last marked batch. */
+    ShardProgress(Statements sql, Lease lease, ShardRows rows, Holds holds, long number) {
+        this.sql = sql;
+        this.lease = lease;
+        this.rows = rows;
+        this.letterRows = new LetterRows(sql, lease.shard());
+        this.holds = holds;
+        this.number = number;
+    }
+
+    /** Records the batch's dead letters, because its note cannot tell a successor which they were. */
+    BatchNote prepare(Batch.Part part, boolean holding) throws SQLException {
+        BatchNote note = BatchNote.of(number + 1, part.rows());
+        List<Letter> letters = part.letters();
+        if (letters.isEmpty()) {
+            return note;
+        }
+        return sql.fenced(lease, () -> {
+            letterRows.announce(letters, note);
+            if (holding) {
+                holds.hold(letters);
+            }
+            return note;
+        });
+    }
+
+    /** A letter that Kafka refused blocks only its own aggregate type, which may be the wrong one. */
+    void holdUnpublished(List<Letter> letters) throws SQLException {
+        if (!letters.isEmpty()) {
+            sql.fenced(lease, () -> {
+                holds.hold(letters);
+                return letters;
+            });
+        }
+    }
+
+    void mark(BatchNote note) throws SQLException {
+        int marked = holds.mark(rows, note);
+        if (marked != note.seqs().size() && !(letterRows.wasAnnounced(note) && isAt(note.number()))) {
+            throw new SQLException("Batch " + note.number() + " of shard " + lease.shard() + " has "
+                    + note.seqs().size() + " events, but " + marked
+                    + " were marked as published: another instance marked the batch, or rows were changed manually.");
+        }
+        number = note.number();
+    }
+
+    /** Marks Kafka's last batch if the previous session did not, and returns how many events that were. */
+    int recover(BatchNote note) throws SQLException {
+        if (note.number() == number) {
+            return 0;
+        }
+        if (note.number() == number + 1) {
+            List<String> unmarked = rows.unmarked(note);
+            if ((unmarked.size() == note.seqs().size() && BatchNote.digest(unmarked) == note.digest())
+                    || letterRows.wasAnnounced(note)) {
+                mark(note);
+                return unmarked.size();
+            }
+        }
+        if (!isAt(number)) {
+            // Published with this number again, what comes next would look as if it were marked.
+            throw new SQLException("The previous session has just marked its last batch");
+        }
+        LOG.warn(
+                "Shard {}: Kafka's last batch {} does not follow the database's last batch {}, or has different"
+                        + " events. Was either restored or replaced? Unmarked events will be published.",
+                lease.shard(),
+                note.number(),
+                number);
+        return 0;
+    }
+
+    private boolean isAt(long batch) throws SQLException {
+        return ShardTable.batch(sql.connection(), sql.table(), lease).equals(OptionalLong.of(batch));
+    }
+}
