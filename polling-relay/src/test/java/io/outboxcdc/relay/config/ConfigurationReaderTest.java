@@ -120,6 +120,14 @@ class ConfigurationReaderTest {
                 .hasMessageContaining("kafka.bootstrap.servers is missing");
     }
 
+    @Test
+    void holdingNeedsTheKeyThatChoosesTheShard() throws ConfigurationException {
+        assertThat(read(Map.of()).holdLimit()).isEmpty();
+        assertThat(read(Map.of("router.on.invalid.event", "hold")).holdLimit()).hasValue(100_000);
+        assertThatThrownBy(() -> read(Map.of("router.on.invalid.event", "hold", "router.table.field.event.key", "id")))
+                .hasMessageContaining("HOLD_UNSUPPORTED");
+    }
+
     private static Configuration read(Map<String, String> more) throws ConfigurationException {
         Map<String, String> all = new HashMap<>(LEAST);
         all.putAll(more);

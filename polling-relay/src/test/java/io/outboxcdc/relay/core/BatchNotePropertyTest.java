@@ -8,8 +8,11 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.LongStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,6 +47,18 @@ class BatchNotePropertyTest {
         assertThat(fitting).isPositive();
         assertThat(BatchNote.of(Long.MAX_VALUE, rows.subList(0, fitting)).text())
                 .hasSizeLessThanOrEqualTo(BatchNote.MOST_CHARACTERS);
+    }
+
+    @Property(tries = 100)
+    void rowsInAnyOrderHaveANoteThatFitsAndReadsBack(@ForAll("seqs") List<Long> seqs, @ForAll Random random) {
+        List<EventRow> rows = new ArrayList<>(rows(seqs));
+        Collections.shuffle(rows, random);
+
+        BatchNote note = BatchNote.of(Long.MAX_VALUE, rows.subList(0, BatchNote.fitting(rows)));
+
+        assertThat(note.seqs()).isNotEmpty().isSorted();
+        assertThat(note.text()).hasSizeLessThanOrEqualTo(BatchNote.MOST_CHARACTERS);
+        assertThat(BatchNote.parse(note.text())).contains(note);
     }
 
     @Example
