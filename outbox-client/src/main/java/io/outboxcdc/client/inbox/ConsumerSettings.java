@@ -3,7 +3,6 @@ package io.outboxcdc.client.inbox;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
-import org.apache.kafka.common.config.AbstractConfig;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,7 +49,7 @@ final class ConsumerSettings {
     }
 
     /**
-     * What both clients understand (where the brokers are, how to log in there, and where secrets are found), and the safest
+     * All but the consumer's own settings, since login plugins and config providers define further ones, and the safest
      * way to send. An interceptor is of the one kind or the other.
      *
      * <p>A letter that cannot be sent holds up a worker, so that shows soon, unless the application says otherwise. What is
@@ -60,8 +59,8 @@ final class ConsumerSettings {
         Map<String, Object> settings = new HashMap<>(given);
         settings.keySet()
                 .removeIf(name -> name.equals(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG)
-                        || !(ProducerConfig.configNames().contains(name)
-                                || name.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG)));
+                        || (ConsumerConfig.configNames().contains(name)
+                                && !ProducerConfig.configNames().contains(name)));
         settings.putIfAbsent(ProducerConfig.MAX_BLOCK_MS_CONFIG, 5_000);
         // Kafka refuses a delivery timeout that is shorter than these two together.
         if (!given.containsKey(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG)

@@ -16,13 +16,22 @@ class ConsumerSettingsTest {
     @Test
     void theProducerOfDeadLettersGetsWhatItNeedsToLogInAndNothingOfTheConsumersOwn() {
         Map<String, Object> given = Map.of(
-                "bootstrap.servers", "kafka:9092",
-                "security.protocol", "SASL_SSL",
-                "sasl.jaas.config", "${file:/run/secrets/kafka:jaas}",
-                "config.providers", "file",
-                "config.providers.file.class", "org.apache.kafka.common.config.provider.FileConfigProvider",
-                "interceptor.classes", "com.example.ConsumerInterceptor",
-                "max.poll.records", "10");
+                "bootstrap.servers",
+                "kafka:9092",
+                "security.protocol",
+                "SASL_SSL",
+                "sasl.jaas.config",
+                "${file:/run/secrets/kafka:jaas}",
+                "config.providers",
+                "file",
+                "config.providers.file.class",
+                "org.apache.kafka.common.config.provider.FileConfigProvider",
+                "interceptor.classes",
+                "com.example.ConsumerInterceptor",
+                "login.plugin.tenant",
+                "acme",
+                "max.poll.records",
+                "10");
 
         assertThat(ConsumerSettings.forProducer(given))
                 .containsKeys(
@@ -31,6 +40,7 @@ class ConsumerSettingsTest {
                         "sasl.jaas.config",
                         "config.providers",
                         "config.providers.file.class",
+                        "login.plugin.tenant",
                         "acks",
                         "enable.idempotence")
                 .doesNotContainKeys("interceptor.classes", "max.poll.records");

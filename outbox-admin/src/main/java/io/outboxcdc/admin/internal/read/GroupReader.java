@@ -7,6 +7,7 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
@@ -31,7 +32,6 @@ public final class GroupReader implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupReader.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final String CONFIG_PROVIDERS = "config.providers";
 
     private final Properties settings;
     private final List<String> groups;
@@ -46,12 +46,13 @@ public final class GroupReader implements AutoCloseable {
         settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(TIMEOUT.toMillis()));
     }
 
-    /** The consumer settings that apply to an admin client, including config providers. */
+    /** The consumer settings that apply to an admin client, including those of config providers and login plugins. */
     public static Properties settings(Map<?, ?> kafka) {
         Properties understood = new Properties();
         kafka.forEach((key, value) -> {
             String name = String.valueOf(key);
-            if (AdminClientConfig.configNames().contains(name) || name.startsWith(CONFIG_PROVIDERS)) {
+            if (AdminClientConfig.configNames().contains(name)
+                    || !ConsumerConfig.configNames().contains(name)) {
                 understood.put(name, value);
             }
         });
