@@ -32,6 +32,8 @@ COPY --from=layers /router/ /
 
 # LC_ALL, so that Java takes the environment's passwords as they are; LOG_DIR, since Kafka's scripts want to make one.
 ENV WORKER_PROPERTIES=/tmp/connect-worker.properties LC_ALL=C.UTF-8 LOG_DIR=/tmp
+# An OpenTelemetry agent would replace each event's traceparent with the worker's own.
+ENV OTEL_INSTRUMENTATION_KAFKA_PRODUCER_PROPAGATION_ENABLED=false
 USER appuser
 EXPOSE 8083 9404
 HEALTHCHECK --interval=5s --timeout=5s --start-period=2m CMD ["/opt/outbox/health.sh"]

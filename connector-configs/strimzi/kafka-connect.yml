@@ -67,3 +67,6 @@ spec:
             secretKeyRef:
               name: outbox-cdc
               key: password
+        # An OpenTelemetry agent would replace each event's traceparent with the worker's own.
+        - name: OTEL_INSTRUMENTATION_KAFKA_PRODUCER_PROPAGATION_ENABLED
+          value: "false"
