@@ -5,6 +5,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.outboxcdc.client.inbox.InboxMessage;
 import io.outboxcdc.client.inbox.MessageHandler;
+import io.outboxcdc.client.internal.MessageTrace;
 import org.springframework.kafka.support.KafkaUtils;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -17,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Calls the listener of one consumer group that subscribes to a message's topic, within the message's trace. */
-final class InboxDispatcher implements MessageHandler, AutoCloseable {
+final class InboxDispatcher implements MessageHandler, MessageTrace.EnteredByHandler, AutoCloseable {
 
     final LongAdder skipped = new LongAdder();
     final LongAdder filtered = new LongAdder();
@@ -44,6 +45,7 @@ final class InboxDispatcher implements MessageHandler, AutoCloseable {
     }
 
     @Override
+    @SuppressWarnings("try") // The trace is only closed.
     public void handle(Connection connection, InboxMessage message) throws Exception {
         InboxEndpoint endpoint = endpoints.stream()
                 .filter(each -> each.subscribesTo(message))
@@ -54,7 +56,8 @@ final class InboxDispatcher implements MessageHandler, AutoCloseable {
         KafkaUtils.setConsumerGroupId(group);
         Observation observation = observe(message);
         Observation.Scope scope = observation.openScope();
-        try {
+        // Without Micrometer Tracing, the observation restores no trace.
+        try (MessageTrace ignored = MessageTrace.enter(message::header)) {
             switch (endpoint.invoke(message)) {
                 case HANDLED -> {}
                 case SKIPPED -> countOnCommit(skipped);

@@ -1,5 +1,6 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.client.internal.MessageTrace;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -36,11 +37,14 @@ final class Attempt {
      * @throws SQLException when it is the database's
      * @throws BrokenOffException before the handler has it
      */
+    @SuppressWarnings("try") // The trace is only closed.
     void run(Connection connection, Connection handlersView, InboxMessage message) throws HandlerFailure, SQLException {
         if (isBrokenOff.getAsBoolean()) {
             throw new BrokenOffException();
         }
-        try {
+        try (MessageTrace ignored = handler instanceof MessageTrace.EnteredByHandler
+                ? MessageTrace.NONE
+                : MessageTrace.enter(message::header)) {
             handler.handle(handlersView, message);
         } catch (StackOverflowError | OutOfMemoryError e) {
             // What the call held is free again: one message that is too large must not end each consumer that meets it.
