@@ -90,7 +90,8 @@ final class GuardedProducer {
     }
 
     private Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
-        if (batchLimit.startsNewBatch(record)) {
+        // An offset is one small record, and the connector may lack the ACL to read that topic's limit.
+        if (!record.topic().equals(offsetsTopic.orElse(null)) && batchLimit.startsNewBatch(record)) {
             producer.flush();
         }
         PendingWrites.Counter write = pending.start(record.topic());

@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.delivery;
 
 import io.outboxcdc.router.internal.topic.TopicCatalog;
+import io.outboxcdc.router.internal.topic.TopicLimits;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -49,6 +50,28 @@ class GuardedProducerTest {
         assertThat(aborted).isDone();
         assertThat(completions).isEmpty();
         assertThatThrownBy(() -> send().get()).isSameAs(stall);
+    }
+
+    @Test
+    void theLimitOfTheOffsetsTopicIsNotRead() {
+        List<String> read = new ArrayList<>();
+        TopicCatalog catalog = new TopicCatalog() {
+            @Override
+            public TopicLimits limits(String topic) {
+                read.add(topic);
+                return super.limits(topic);
+            }
+        };
+        Producer<byte[], byte[]> transactional = new GuardedProducer(
+                        kafka, new PendingWrites(), new BatchLimit(16_384, catalog), Optional.of("offsets"))
+                .proxy(() -> {});
+
+        for (String topic : List.of("events", "offsets")) {
+            assertThat(transactional.send(new ProducerRecord<>(topic, new byte[1]), (metadata, error) -> {}))
+                    .isNotDone();
+        }
+
+        assertThat(read).containsExactly("events");
     }
 
     private Future<RecordMetadata> send() {
