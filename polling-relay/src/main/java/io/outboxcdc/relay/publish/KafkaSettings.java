@@ -3,7 +3,6 @@ package io.outboxcdc.relay.publish;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
-import org.apache.kafka.common.config.AbstractConfig;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -81,11 +80,13 @@ public record KafkaSettings(Map<String, String> given) {
         return only(AdminClientConfig.configNames());
     }
 
-    /** Those that a client knows, and those by which it finds secrets: every client reads them, none lists them. */
+    /** Omits only other clients' settings, since login plugins and config providers define their own. */
     private Map<String, Object> only(Set<String> names) {
         Map<String, Object> settings = new HashMap<>(given);
         settings.keySet()
-                .removeIf(name -> !names.contains(name) && !name.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG));
+                .removeIf(name -> !names.contains(name)
+                        && (ProducerConfig.configNames().contains(name)
+                                || ConsumerConfig.configNames().contains(name)));
         return settings;
     }
 }
