@@ -277,7 +277,7 @@ class DeadLettersIT extends OperatedPipeline {
                         count -> count == letters);
     }
 
-    private static String metrics(SlotMonitor monitor) throws IOException {
+    static String metrics(SlotMonitor monitor) throws IOException {
         try (InputStream page = monitor.url().resolve("metrics").toURL().openStream()) {
             return new String(page.readAllBytes(), UTF_8);
         }
