@@ -1,9 +1,8 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.monitor.SlotMonitor;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -135,23 +134,42 @@ class StrictOrderIT extends OperatedPipeline {
         UUID letter = writeInvalid("old", "e");
         UUID follower = write("old", "e");
         awaitEvents("old", write("old", "delivered"));
-        outbox.execute("UPDATE strict.outbox SET created_at = created_at - interval '8 days' WHERE aggregate_type = 'old'");
+        outbox.execute(
+                "UPDATE strict.outbox SET created_at = created_at - interval '8 days' WHERE aggregate_type = 'old'");
         outbox.execute("ALTER ROLE strict_outbox_monitor PASSWORD '" + VerifyRun.PASSWORD + "'");
-        Path file = Files.write(folder.resolve("watching.properties"), List.of(
-                "sample.interval=500ms", "http.port=0", "state.file=" + folder.resolve("state"), "databases=shop",
-                "database.shop.jdbc.url=" + RelayStack.jdbcUrl(pipeline.stack().postgres()),
-                "database.shop.user=strict_outbox_monitor", "database.shop.password=" + VerifyRun.PASSWORD, "database.shop.slots=" + SLOT,
-                "database.shop.slot." + SLOT + ".connector=main/strict", "connect.clusters=main", "connect.main.url=" + pipeline.stack().connectUrl()));
+        Path file = Files.write(
+                folder.resolve("watching.properties"),
+                List.of(
+                        "sample.interval=500ms",
+                        "http.port=0",
+                        "state.file=" + folder.resolve("state"),
+                        "databases=shop",
+                        "database.shop.jdbc.url="
+                                + RelayStack.jdbcUrl(pipeline.stack().postgres()),
+                        "database.shop.user=strict_outbox_monitor",
+                        "database.shop.password=" + VerifyRun.PASSWORD,
+                        "database.shop.slots=" + SLOT,
+                        "database.shop.slot." + SLOT + ".connector=main/strict",
+                        "connect.clusters=main",
+                        "connect.main.url=" + pipeline.stack().connectUrl()));
         String labels = "{database=\"shop\",slot=\"" + SLOT + "\"} ";
 
         try (SlotMonitor monitor = WatchedPipeline.monitor(file)) {
-            await().atMost(SOON).untilAsserted(() -> assertThat(DeadLettersIT.metrics(monitor)).contains("held_aggregates" + labels + 1, "held_events" + labels + 1));
-            await().atMost(SOON).until(() -> !outbox.text("SELECT deleted FROM strict.outbox_delete_old()").equals("0"));
-            assertThat(outbox.text("SELECT string_agg(aggregate_id, ',') FROM strict.outbox WHERE aggregate_type = 'old'")).isEqualTo("e,e");
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(DeadLettersIT.metrics(monitor))
+                            .contains("held_aggregates" + labels + 1, "held_events" + labels + 1));
+            await().atMost(SOON)
+                    .until(() -> !outbox.text("SELECT deleted FROM strict.outbox_delete_old()")
+                            .equals("0"));
+            assertThat(outbox.text(
+                            "SELECT string_agg(aggregate_id, ',') FROM strict.outbox WHERE aggregate_type = 'old'"))
+                    .isEqualTo("e,e");
 
             run(0, REDRIVE + letter + " --set-null headers");
 
-            await().atMost(SOON).untilAsserted(() -> assertThat(DeadLettersIT.metrics(monitor)).contains("held_aggregates" + labels + 0));
+            await().atMost(SOON)
+                    .untilAsserted(
+                            () -> assertThat(DeadLettersIT.metrics(monitor)).contains("held_aggregates" + labels + 0));
         }
         topics.await("strict.event.old", follower, SOON);
         assertThat(topics.idsOf("strict.event.old")).hasSize(3).containsSubsequence(letter, follower);
@@ -160,16 +178,20 @@ class StrictOrderIT extends OperatedPipeline {
     @Test
     void anOwnTableHoldsAfterARowWithoutAnId() throws Exception {
         run(0, "init " + folder.resolve("own") + " --name=own --table=Events --strict-order");
-        outbox.execute("CREATE TABLE \"Events\" (id uuid, aggregate_type text, aggregate_id bigint, event_type text, payload bytea, headers json, amount numeric DEFAULT 1.5, tags text[] DEFAULT '{a}')");
+        outbox.execute(
+                "CREATE TABLE \"Events\" (id uuid, aggregate_type text, aggregate_id bigint, event_type text, payload bytea, headers json, amount numeric DEFAULT 1.5, tags text[] DEFAULT '{a}')");
         try (Connection connection = pipeline.stack().postgres().connect()) {
-            SqlScripts.inFolder(folder.resolve("own/sql")).only("10_roles.sql", "15_event_rules.sql", "55_holds.sql").applyTo(connection);
+            SqlScripts.inFolder(folder.resolve("own/sql"))
+                    .only("10_roles.sql", "15_event_rules.sql", "55_holds.sql")
+                    .applyTo(connection);
         }
         outbox.execute("ALTER ROLE own_outbox_cdc PASSWORD '" + pipeline.stack().cdcPassword() + "'");
         outbox.execute("CREATE PUBLICATION own_outbox FOR TABLE \"Events\" WITH (publish = 'insert')");
         outbox.execute("SELECT pg_create_logical_replication_slot('own_outbox', 'pgoutput')");
         UUID given = UUID.randomUUID();
         UUID follower = UUID.randomUUID();
-        outbox.execute("INSERT INTO \"Events\" VALUES (NULL, 'a', 7, 'T', '\\x01'), ('" + follower + "', 'a', 7, 'T', '\\x00ff')");
+        outbox.execute("INSERT INTO \"Events\" VALUES (NULL, 'a', 7, 'T', '\\x01'), ('" + follower
+                + "', 'a', 7, 'T', '\\x00ff')");
         pipeline.stack().connect().put("own", Files.readString(connector("own/connector.json")));
         await().atMost(SOON).until(() -> !topics.records("own.dead-letter").isEmpty());
 

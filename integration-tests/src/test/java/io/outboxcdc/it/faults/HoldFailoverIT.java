@@ -1,22 +1,24 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.OutboxTable;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.OutboxPipeline;
-import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.Map;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-
-import io.outboxcdc.it.OutboxTable;
 
 /** The standby has an event, but not the connector's later note that it is held. The stored offset is past that event. */
 @Tag("faults")
 class HoldFailoverIT {
 
-    private static final String WRITE = "INSERT INTO outbox (aggregate_type, aggregate_id, payload, headers) VALUES ('order', 'held', '{\"version\": %s}', '%s')";
+    private static final String WRITE =
+            "INSERT INTO outbox (aggregate_type, aggregate_id, payload, headers) VALUES ('order', 'held', '{\"version\": %s}', '%s')";
 
     @Test
     void aHoldThatAFailoverLostIsRecoveredInOrder(@TempDir Path folder) throws Exception {
@@ -40,13 +42,18 @@ class HoldFailoverIT {
 
             cluster.failOver();
             stack.execute(WRITE.formatted(4, "{}"));
-            await().atMost(DatabaseCluster.SOON).until(() -> connect.status(OutboxPipeline.CONNECTOR).toString().contains("OFFSET_GAP:"));
+            await().atMost(DatabaseCluster.SOON)
+                    .until(() ->
+                            connect.status(OutboxPipeline.CONNECTOR).toString().contains("OFFSET_GAP:"));
             String owner = "--jdbc-url=" + cluster.address().jdbcUrl();
-            System.out.println(run.outboxctl("slot", "recover", "--yes", owner));
-            System.out.println(run.outboxctl("deadletters", "redrive", "--all", "--yes", "--set-null=headers", owner));
+            assertThat(run.outboxctl("slot", "recover", "--yes", owner)).doesNotContain("outboxctl:");
+            assertThat(run.outboxctl("deadletters", "redrive", "--all", "--yes", "--set-null=headers", owner))
+                    .doesNotContain("outboxctl:");
 
             DatabaseCluster.awaitTrue(cluster.address(), "SELECT count(*) = 0 FROM outbox_held");
-            assertThat(run.assertEveryRowArrivedInOrder()).as("events that the database lost").hasSize(1);
+            assertThat(run.assertEveryRowArrivedInOrder())
+                    .as("events that the database lost")
+                    .hasSize(1);
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param plugin empty text for a physical slot, as is {@code database}
  * @param client the role, application and address of the active process, as far as this login may see them
- * @param synced whether it is a copy of a primary's slot
+ * @param synced whether it is a standby's copy of a primary's slot; PostgreSQL leaves its own flag set after a promotion
  */
 public record ReplicationSlot(
         String plugin,
@@ -30,7 +30,8 @@ public record ReplicationSlot(
                 concat_ws(', ', 'pid ' || s.active_pid, 'role ' || a.usename, 'application ' || nullif(a.application_name, ''),
                     'from ' || host(a.client_addr)) AS client,
                 coalesce(s.wal_status, '') AS wal_status, j ->> 'invalidation_reason' AS invalidation_reason,
-                j ->> 'conflicting' AS conflicting, j ->> 'failover' AS failover, j ->> 'synced' AS synced,
+                j ->> 'conflicting' AS conflicting, j ->> 'failover' AS failover,
+                (j ->> 'synced')::boolean AND pg_is_in_recovery() AS synced,
                 s.restart_lsn, s.confirmed_flush_lsn, s.slot_name, s.safe_wal_size, s.catalog_xmin
             FROM pg_replication_slots s CROSS JOIN to_jsonb(s) j LEFT JOIN pg_stat_activity a ON a.pid = s.active_pid
             """;

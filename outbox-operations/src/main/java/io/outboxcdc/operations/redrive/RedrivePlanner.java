@@ -10,8 +10,10 @@ import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.table.MappedTable;
 
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,6 +22,10 @@ import java.util.stream.Stream;
  * collect each event's {@link Fact facts}, and {@link RedrivePlan#outcome} decides. There may be more events than the heap holds.
  */
 record RedrivePlanner(LetterSource source, RedriveOptions options) {
+
+    /** By which a row without an id is recognized. */
+    private static final List<ColumnRole> IDENTIFYING =
+            List.of(ColumnRole.AGGREGATE_TYPE, ColumnRole.KEY, ColumnRole.PAYLOAD);
 
     /** An event that is rejected again keeps the place of its first letter. */
     private static final String HISTORY = """
@@ -64,12 +70,18 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
     /** The letter's copy of the row is needed to rebuild the row, or to recognize one that has no id. */
     String body(DeadLetter letter, LetterRow row) {
         boolean needed = options.rebuild() || letter.id().isEmpty();
+        Set<String> ignored = new HashSet<>(options.corrections().columns());
+        if (!options.rebuild()) {
+            List<String> compared = IDENTIFYING.stream()
+                    .map(role -> row.table().column(role).name())
+                    .toList();
+            row.table().columns().keySet().stream()
+                    .filter(name -> !compared.contains(name))
+                    .forEach(ignored::add);
+        }
         // An undecodable column looks like NULL.
         return needed && !letter.reason().equals("COLUMN_UNDECODABLE")
-                ? row.restored(
-                                options.corrections().columns(),
-                                source.outbox().pipeline().settings())
-                        .orElse("")
+                ? row.restored(ignored, source.outbox().pipeline().settings()).orElse("")
                 : "";
     }
 
@@ -173,7 +185,7 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
             return "%s IN (SELECT event_id FROM plan WHERE event_id <> '' AND target = %s)"
                     .formatted(table.idText(), target(table));
         }
-        return Stream.of(ColumnRole.AGGREGATE_TYPE, ColumnRole.KEY, ColumnRole.PAYLOAD)
+        return IDENTIFYING.stream()
                 .filter(role -> options.corrections().of(table, role).isEmpty())
                 .map(role -> " AND %s IS NOT DISTINCT FROM (SELECT body ->> %s FROM plan)"
                         .formatted(
