@@ -172,7 +172,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     }
 
     @Override
-    public void commit() {
+    public void commit() throws InterruptedException {
         if (exactlyOnce) {
             committed.transactionCommitted().ifPresent(gate::committed);
         }

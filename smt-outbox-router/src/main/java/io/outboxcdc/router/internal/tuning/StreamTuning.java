@@ -23,9 +23,12 @@ public final class StreamTuning {
 
     private final BacklogPacer pacer;
     private final QueuePoller poller;
+    private final ChangeEventSourceCoordinator<?, ?> coordinator;
+    private boolean readerTuned;
 
     private StreamTuning(ChangeEventSourceCoordinator<?, ?> coordinator, Configuration config)
             throws ReflectiveOperationException {
+        this.coordinator = coordinator;
         Object dispatcher = PrivateFields.read(coordinator, "eventDispatcher");
         PrivateFields.field(dispatcher, "changeEventCreator").set(dispatcher, (ChangeEventCreator) RowSizedEvent::new);
         for (String name : List.of("commonEventMeter", "streamingMeter")) {
@@ -56,7 +59,24 @@ public final class StreamTuning {
         pacer.beforePoll();
         List<SourceRecord> records = poller.poll();
         pacer.polled(records);
+        if (!readerTuned) {
+            tuneReader();
+        }
         return records;
+    }
+
+    /** Debezium creates its reader on another thread, after any snapshot. */
+    private void tuneReader() {
+        try {
+            Object source = PrivateFields.field(coordinator, "streamingSource").get(coordinator);
+            if (source != null) {
+                readerTuned = true;
+                SocketWait.install(source);
+            }
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+            readerTuned = true;
+            warn(e);
+        }
     }
 
     static void warn(Throwable cause) {
