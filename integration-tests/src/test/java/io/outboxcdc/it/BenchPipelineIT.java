@@ -30,7 +30,7 @@ class BenchPipelineIT {
                 "--rounds",
                 "1",
                 "--scenario",
-                "drain-240b-x10,latency,memory,writer",
+                "drain-240b-x10,latency,memory,idle-1,writer,held",
                 "--json",
                 file.toString());
 
@@ -54,7 +54,7 @@ class BenchPipelineIT {
         assertThat(contenders)
                 .isEqualTo(Map.of(
                         "events_per_second",
-                        all,
+                        Set.of("ours", "ours-hold", "stock-tuned", "stock-default", "relay", "raw-slot"),
                         "p50_ms",
                         all,
                         "p99_ms",
@@ -62,7 +62,13 @@ class BenchPipelineIT {
                         "written_per_second",
                         all,
                         "cpu_seconds_per_million",
-                        jvms,
+                        Set.of("ours", "ours-hold", "stock-tuned", "stock-default", "relay"),
+                        "cpu_percent",
+                        Set.of("ours", "stock-tuned"),
+                        "heap_mib",
+                        Set.of("ours", "ours-hold", "stock-tuned"),
+                        "heap_before_mib",
+                        Set.of("ours-hold"),
                         "peak_heap_mib",
                         jvms,
                         "inserts_per_second",

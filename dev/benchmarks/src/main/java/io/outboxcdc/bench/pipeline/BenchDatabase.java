@@ -4,8 +4,10 @@ import io.outboxcdc.stack.PostgresAddress;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Collections;
 
 /** A database with an outbox, and the SQL that fills it. Aggregate ids are numbers. */
 record BenchDatabase(PostgresAddress address) {
@@ -14,9 +16,19 @@ record BenchDatabase(PostgresAddress address) {
 
     private static final String INSERT = "INSERT INTO %s (aggregate_type, aggregate_id, event_type, payload) ";
 
-    /** Parameters: aggregate id and payload. */
-    static String insertInto(String table) {
-        return INSERT.formatted(table) + "VALUES ('order', ?, 'OrderPlaced', ?::jsonb)";
+    /** Parameters: aggregate id and payload, for each row. */
+    static String insertInto(String table, int rows) {
+        return INSERT.formatted(table) + "VALUES "
+                + String.join(", ", Collections.nCopies(rows, "('order', ?, 'OrderPlaced', ?::jsonb)"));
+    }
+
+    String text(String query) throws SQLException {
+        try (Connection connection = address.connect();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            row.next();
+            return row.getString(1);
+        }
     }
 
     void execute(String... statements) throws SQLException {
@@ -29,24 +41,50 @@ record BenchDatabase(PostgresAddress address) {
     }
 
     void fill(int events, int payloadBytes, int rowsPerTransaction) throws SQLException {
+        fill(events, payloadBytes, rowsPerTransaction, 10_000);
+    }
+
+    void fillOneAggregate(int events, int payloadBytes, int rowsPerTransaction) throws SQLException {
+        fill(events, payloadBytes, rowsPerTransaction, 1);
+    }
+
+    private void fill(int events, int payloadBytes, int rowsPerTransaction, int aggregates) throws SQLException {
         try (Connection connection = address.connect();
                 Statement statement = connection.createStatement();
                 PreparedStatement orders = connection.prepareStatement(
                         "INSERT INTO orders SELECT n - 1, json::jsonb FROM unnest(?) WITH ORDINALITY AS o (json, n)")) {
             statement.execute(
-                    "SET synchronous_commit = off; CREATE TEMP TABLE orders (n int PRIMARY KEY, payload jsonb)");
+                    "SET synchronous_commit = off; SET plan_cache_mode = force_generic_plan; CREATE TEMP TABLE orders (n int PRIMARY KEY, payload jsonb)");
             orders.setArray(
                     1,
                     connection.createArrayOf("text", Orders.ofSize(payloadBytes).toArray()));
             orders.execute();
-            statement.execute("""
+            statement.execute(
+                    """
                     DO $$ BEGIN
-                        FOR i IN 1..%s LOOP
-                            %s SELECT 'order', i %% 10000, 'OrderPlaced', payload FROM orders WHERE n = i %% %s;
-                            IF i %% %s = 0 THEN COMMIT; END IF;
+                        FOR head IN 1..%1$s BY %4$s LOOP
+                            %2$s SELECT 'order', i %% %5$s, 'OrderPlaced', (SELECT payload FROM orders WHERE n = i %% %3$s)
+                            FROM generate_series(head, least(head + %4$s - 1, %1$s)) i;
+                            COMMIT;
                         END LOOP;
-                    END $$""".formatted(events, INSERT.formatted("outbox"), Orders.COUNT, rowsPerTransaction));
+                    END $$""".formatted(events, INSERT.formatted("outbox"), Orders.COUNT, rowsPerTransaction, aggregates));
         }
+    }
+
+    /** Creates the publications of a sharded outbox, with the columns and the row filter of {@code 30_publication.sql}. */
+    void createShardPublications(int shards) throws SQLException {
+        String columns =
+                text("SELECT array_to_string(attnames, ', ') FROM pg_publication_tables WHERE pubname = 'outbox'");
+        for (int shard = 0; shard < shards; shard++) {
+            execute("""
+                    CREATE PUBLICATION %s FOR TABLE outbox (%s)
+                    WHERE (abs(hashtext(coalesce(aggregate_id, '')) %% %s) = %s) WITH (publish = 'insert')
+                    """.formatted(shardPublication(shard, shards), columns, shards, shard));
+        }
+    }
+
+    static String shardPublication(int shard, int shards) {
+        return "shard_" + shards + "_" + shard;
     }
 
     /** Waits until the slot's reader has left. */

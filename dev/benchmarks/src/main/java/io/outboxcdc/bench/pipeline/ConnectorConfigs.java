@@ -6,12 +6,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
-/** The configurations of the contenders that run on Kafka Connect. All deliver exactly once, with the same headers. */
+/** The configurations of the contenders that run on Kafka Connect. All deliver the same headers. */
 final class ConnectorConfigs {
 
     /** Has every column, like a publication that Debezium creates. */
     static final String STOCK_PUBLICATION = "stock";
+
+    /** The limit that makes a dead letter in {@link Scenario#HELD}. */
+    static final int HELD_RECORD_BYTES = 20_000;
 
     private static final String STRINGS = "org.apache.kafka.connect.storage.StringConverter";
 
@@ -29,29 +33,42 @@ final class ConnectorConfigs {
             "exactly.once.support",
             "transforms");
 
-    private final ObjectNode shipped;
+    /** The shipped settings that make any connector faster. The byte limit of the queue would slow Debezium down. */
+    private static final Pattern TUNING = Pattern.compile(
+            "producer.override.*|max.batch.size|max.queue.size|poll.interval.ms|extended.headers.enabled|publication.name");
+
+    private final ObjectNode exactlyOnce;
+    private final ObjectNode atLeastOnce;
 
     ConnectorConfigs(Path home) throws IOException {
-        shipped = (ObjectNode) new ObjectMapper()
-                .readTree(
-                        home.resolve("connector-configs/outbox-connector.json").toFile());
+        exactlyOnce = read(home, "outbox-connector.json");
+        atLeastOnce = read(home, "outbox-connector-at-least-once.json");
     }
 
-    String json(Publisher publisher, String slot) {
-        ObjectNode config = switch (publisher) {
-            case OURS -> shipped.deepCopy();
-            case STOCK_DEFAULT -> stock();
-            case STOCK_TUNED -> tuned();
+    /** Without the names that tell one connector from another. */
+    ObjectNode of(Publisher publisher, Scenario scenario) {
+        ObjectNode shipped = (scenario.exactlyOnce() ? exactlyOnce : atLeastOnce).deepCopy();
+        if (scenario == Scenario.HELD) {
+            shipped.put("transforms.outbox.max.record.bytes", Integer.toString(HELD_RECORD_BYTES));
+        }
+        return switch (publisher) {
+            case OURS -> shipped;
+            case OURS_HOLD -> shipped.put("transforms.outbox.on.invalid.event", "hold");
+            case STOCK_DEFAULT -> stock(shipped);
+            case STOCK_TUNED -> tuned(shipped);
             case RELAY, RAW_SLOT -> throw new IllegalArgumentException(publisher + " is not a connector");
         };
-        return config.put("slot.name", slot).toString();
     }
 
-    private ObjectNode stock() {
+    private static ObjectNode read(Path home, String file) throws IOException {
+        return (ObjectNode) new ObjectMapper()
+                .readTree(home.resolve("connector-configs").resolve(file).toFile());
+    }
+
+    private static ObjectNode stock(ObjectNode shipped) {
         return shipped.deepCopy()
                 .retain(SHARED)
                 .put("connector.class", "io.debezium.connector.postgresql.PostgresConnector")
-                .put("topic.prefix", "stock")
                 .put("publication.name", STOCK_PUBLICATION)
                 .put("transforms.outbox.type", "io.debezium.transforms.outbox.EventRouter")
                 .put("transforms.outbox.route.by.field", "aggregate_type")
@@ -59,16 +76,13 @@ final class ConnectorConfigs {
                 .put("transforms.outbox.table.fields.additional.placement", "event_type:header:eventType");
     }
 
-    private ObjectNode tuned() {
-        return stock().put("key.converter", STRINGS)
+    private static ObjectNode tuned(ObjectNode shipped) {
+        ObjectNode tuned = stock(shipped);
+        shipped.properties().stream()
+                .filter(setting -> TUNING.matcher(setting.getKey()).matches())
+                .forEach(setting -> tuned.set(setting.getKey(), setting.getValue()));
+        return tuned.put("key.converter", STRINGS)
                 .put("value.converter", STRINGS)
-                .put("header.converter", STRINGS)
-                .put("max.batch.size", "8192")
-                .put("max.queue.size", "32768")
-                .put("poll.interval.ms", "5")
-                .put("extended.headers.enabled", "false")
-                .put("producer.override.linger.ms", "5")
-                .put("producer.override.batch.size", "262144")
-                .put("producer.override.compression.type", "lz4");
+                .put("header.converter", STRINGS);
     }
 }

@@ -6,7 +6,6 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** Times a backlog from the first row read to the last event consumed, which leaves out the connector's startup. */
@@ -19,20 +18,16 @@ final class Drain {
         trial.receive(
                 trial.backlog(),
                 id -> {},
-                () -> cpu(trial).ifPresent(used -> cpuAt.put(System.currentTimeMillis(), used)));
+                () -> trial.cpu().ifPresent(used -> cpuAt.put(System.currentTimeMillis(), used)));
         long start = trial.feed().firstReadMillis();
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
         figures.put(
                 Figure.EVENTS_PER_SECOND, trial.backlog() * 1000.0 / Math.max(1, System.currentTimeMillis() - start));
-        cpu(trial).ifPresent(used -> {
+        trial.cpu().ifPresent(used -> {
             Duration before = Objects.requireNonNullElse(cpuAt.floorEntry(start), cpuAt.firstEntry())
                     .getValue();
             figures.put(Figure.CPU_SECONDS_PER_MILLION, used.minus(before).toMillis() * 1000.0 / trial.backlog());
         });
         return figures;
-    }
-
-    private static Optional<Duration> cpu(Trial trial) {
-        return trial.jvm().flatMap(process -> process.info().totalCpuDuration());
     }
 }

@@ -8,6 +8,9 @@ enum Figure {
     P99_MS("p99, ms"),
     WRITTEN_PER_SECOND("events written/s"),
     PEAK_HEAP_MIB("peak live heap, MiB"),
+    CPU_PERCENT("JVM CPU, % of a core"),
+    HEAP_BEFORE_MIB("live heap before, MiB"),
+    HEAP_MIB("live heap, MiB"),
     INSERTS_PER_SECOND("inserts/s");
 
     final String title;

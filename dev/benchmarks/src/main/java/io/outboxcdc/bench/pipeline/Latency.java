@@ -3,6 +3,7 @@ package io.outboxcdc.bench.pipeline;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -11,35 +12,34 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-/** Times single-event transactions at a fixed rate, from the commit's acknowledgement to the consumer. */
+/** Times transactions at a fixed rate, from the commit's acknowledgement to the consumer. */
 final class Latency {
 
-    private static final int RATE = 1000;
     private static final int WRITERS = 8;
-
-    /** The first second, in which connections open, is not measured. */
-    private static final int LEAD_IN = RATE;
 
     private Latency() {}
 
-    static Map<Figure, Double> measure(Trial trial, int seconds, ExecutorService threads)
+    static Map<Figure, Double> measure(Trial trial, Scenario scenario, int seconds, ExecutorService threads)
             throws SQLException, InterruptedException, ExecutionException {
         // The contender is streaming once its backlog has arrived.
         trial.receive(trial.backlog(), id -> {}, () -> {});
-        int events = LEAD_IN + RATE * seconds;
+        // The first second, in which connections open, is not measured.
+        int perSecond = scenario.transactionsPerSecond() * scenario.rowsPerTransaction;
+        int events = perSecond * (1 + seconds);
         long[] committed = new long[events];
         long[] received = new long[events];
-        List<String> payloads = Orders.ofSize(Scenario.LATENCY.payloadBytes);
+        List<String> payloads = Orders.ofSize(scenario.payloadBytes);
         long start = System.nanoTime();
         List<Future<Long>> writers = IntStream.range(0, WRITERS)
-                .mapToObj(writer -> threads.submit(() -> write(trial.database(), payloads, writer, start, committed)))
+                .mapToObj(writer ->
+                        threads.submit(() -> write(trial.database(), scenario, payloads, writer, start, committed)))
                 .toList();
         trial.receive(events, id -> received[id] = System.nanoTime(), () -> {});
         long elapsed = 0;
         for (Future<Long> writer : writers) {
             elapsed = Math.max(elapsed, writer.get());
         }
-        double[] millis = IntStream.range(LEAD_IN, events)
+        double[] millis = IntStream.range(perSecond, events)
                 .mapToDouble(id -> Math.max(0, received[id] - committed[id]) / 1e6)
                 .sorted()
                 .toArray();
@@ -53,16 +53,21 @@ final class Latency {
     }
 
     /** Returns the nanoseconds from {@code start} to its last commit. */
-    private static long write(BenchDatabase database, List<String> payloads, int writer, long start, long[] committed)
+    private static long write(
+            BenchDatabase database, Scenario scenario, List<String> payloads, int writer, long start, long[] committed)
             throws SQLException {
+        int rows = scenario.rowsPerTransaction;
         try (Connection connection = database.address().connect();
-                PreparedStatement insert = connection.prepareStatement(BenchDatabase.insertInto("outbox"))) {
-            for (int id = writer; id < committed.length; id += WRITERS) {
-                LockSupport.parkNanos(start + id * 1_000_000_000L / RATE - System.nanoTime());
-                insert.setString(1, Integer.toString(id));
-                insert.setString(2, payloads.get(id % payloads.size()));
+                PreparedStatement insert = connection.prepareStatement(BenchDatabase.insertInto("outbox", rows))) {
+            for (int first = writer * rows; first < committed.length; first += WRITERS * rows) {
+                LockSupport.parkNanos(
+                        start + first * 1_000_000_000L / rows / scenario.transactionsPerSecond() - System.nanoTime());
+                for (int row = 0; row < rows; row++) {
+                    insert.setString(2 * row + 1, Integer.toString(first + row));
+                    insert.setString(2 * row + 2, payloads.get((first + row) % payloads.size()));
+                }
                 insert.execute();
-                committed[id] = System.nanoTime();
+                Arrays.fill(committed, first, first + rows, System.nanoTime());
             }
             return System.nanoTime() - start;
         }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.KafkaException;
 
 import java.io.IOException;
 import java.sql.SQLException;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -24,13 +24,23 @@ import java.util.stream.Collectors;
 /** Runs a {@link Plan}: a warm-up, then each scenario in rounds in which the contenders take turns. */
 public final class PipelineBenchmark {
 
+    private static final Set<Scenario.Kind> READING_HEAP =
+            Set.of(Scenario.Kind.MEMORY, Scenario.Kind.IDLE, Scenario.Kind.HELD);
+
     private final Plan plan;
     private final Testbed testbed;
     private final ExecutorService threads;
     private final Consumer<String> progress;
+    private final Consumer<PipelineReport> save;
     private final PipelineReport report;
 
-    private PipelineBenchmark(Plan plan, Testbed testbed, ExecutorService threads, Consumer<String> progress) {
+    private PipelineBenchmark(
+            Plan plan,
+            Testbed testbed,
+            ExecutorService threads,
+            Consumer<String> progress,
+            Consumer<PipelineReport> save) {
+        this.save = save;
         this.plan = plan;
         this.testbed = testbed;
         this.threads = threads;
@@ -38,14 +48,18 @@ public final class PipelineBenchmark {
         report = new PipelineReport(plan);
     }
 
-    /** Starts a stack for the run. Throws {@link StackException} if a component fails, or a contender does not deliver its events */
-    public static PipelineReport run(Plan plan, StackOptions options, Consumer<String> progress)
+    /**
+     * Starts a stack for the run, and passes the report so far to {@code save} after each trial. Throws {@link StackException} if a
+     * component fails, or a contender does not deliver its events.
+     */
+    public static PipelineReport run(
+            Plan plan, StackOptions options, Consumer<String> progress, Consumer<PipelineReport> save)
             throws InterruptedException {
         progress.accept("starting PostgreSQL, Kafka and Kafka Connect");
         ExecutorService threads = Executors.newCachedThreadPool();
         try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
                 options.withJvms(JvmProfile.BENCHMARK), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
-            return new PipelineBenchmark(plan, new Testbed(pipeline.stack(), options.home()), threads, progress)
+            return new PipelineBenchmark(plan, new Testbed(pipeline.stack(), options.home()), threads, progress, save)
                     .runScenarios();
         } catch (IOException | SQLException | ExecutionException | KafkaException e) {
             throw new StackException(
@@ -55,74 +69,71 @@ public final class PipelineBenchmark {
         }
     }
 
-    private PipelineReport runScenarios() throws SQLException, InterruptedException, ExecutionException {
-        if (!plan.scenarios().equals(Set.of(Scenario.WRITER))) {
-            warmUp();
-        }
+    private PipelineReport runScenarios() throws SQLException, InterruptedException, ExecutionException, IOException {
+        boolean exactlyOnce = true;
+        boolean warm = false;
         for (Scenario scenario : new TreeSet<>(plan.scenarios())) {
             if (scenario == Scenario.WRITER) {
                 compareTables();
-            } else if (scenario == Scenario.MEMORY
+            } else if (READING_HEAP.contains(scenario.kind)
                     && ModuleLayer.boot().findModule("jdk.attach").isEmpty()) {
-                progress.accept("memory: skipped, because it needs a JDK");
-            } else {
+                progress.accept(scenario + ": skipped, because it needs a JDK");
+            } else if (!plan.order(scenario, 0).isEmpty()) {
+                if (exactlyOnce && !scenario.exactlyOnce()) {
+                    progress.accept("restarting the worker without exactly-once");
+                    testbed.disableExactlyOnce();
+                    exactlyOnce = false;
+                    warmUp(Scenario.AT_LEAST_ONCE_DRAIN, plan.warmUps());
+                } else if (!warm) {
+                    warmUp(Scenario.DRAIN_240B_X10, plan.warmUps());
+                }
+                warm = true;
                 comparePublishers(scenario);
             }
         }
+        save.accept(report);
         return report;
     }
 
-    private void warmUp() throws SQLException, InterruptedException, ExecutionException {
-        // Each kind of load takes other branches, and the first use of one discards compiled code.
-        for (Scenario scenario : List.of(Scenario.LATENCY, Scenario.DRAIN_4KB_X1)) {
-            if (plan.scenarios().contains(scenario)) {
-                warmUp(scenario, 1);
-            }
-        }
-        warmUp(Scenario.DRAIN_240B_X10, plan.warmUps());
-    }
-
-    private void warmUp(Scenario scenario, int rounds) throws SQLException, InterruptedException, ExecutionException {
-        prepare(scenario);
+    /** Contenders on the worker share most of their code, so only the first round has them all. */
+    private void warmUp(Scenario scenario, int rounds)
+            throws SQLException, InterruptedException, ExecutionException, IOException {
         for (int round = 0; round < rounds; round++) {
-            for (Publisher publisher : plan.order(round)) {
-                if (publisher != Publisher.RAW_SLOT) {
-                    show("warm-up " + (round + 1) + "/" + rounds, publisher, measure(scenario, publisher));
+            for (Publisher publisher : plan.order(scenario, 0)) {
+                if (publisher == Publisher.OURS
+                        || publisher == Publisher.STOCK_TUNED
+                        || (round == 0 && publisher != Publisher.RAW_SLOT)) {
+                    show(scenario + " warm-up", publisher, measure(scenario, publisher, plan.shortSeconds()));
                 }
             }
         }
     }
 
-    private void prepare(Scenario scenario) throws SQLException {
+    private void comparePublishers(Scenario scenario)
+            throws SQLException, InterruptedException, ExecutionException, IOException {
         progress.accept(scenario + ": preparing");
-        testbed.prepare(scenario, plan.events(scenario));
-    }
-
-    private void comparePublishers(Scenario scenario) throws SQLException, InterruptedException, ExecutionException {
-        if (scenario != Scenario.DRAIN_240B_X10) {
-            // That one reuses the backlog of the warm-up.
-            prepare(scenario);
+        if (scenario == Scenario.LATENCY || scenario == Scenario.AT_LEAST_ONCE_LATENCY) {
+            // A drain has too few batches to compile the code that runs once for each.
+            Publisher first = plan.order(scenario, 0).get(0);
+            show(scenario + " warm-up", first, measure(scenario, first, plan.seconds()));
         }
-        for (int round = 0; round < plan.rounds(); round++) {
-            for (Publisher publisher : plan.order(round)) {
-                if (scenario != Scenario.MEMORY || publisher != Publisher.RAW_SLOT) {
-                    add(scenario, round, publisher.toString(), measure(scenario, publisher));
-                }
+        for (int round = 0; !plan.order(scenario, round).isEmpty(); round++) {
+            for (Publisher publisher : plan.order(scenario, round)) {
+                add(scenario, round, publisher.toString(), measure(scenario, publisher, plan.seconds()));
             }
         }
     }
 
-    private Map<Figure, Double> measure(Scenario scenario, Publisher publisher)
-            throws SQLException, InterruptedException, ExecutionException {
-        if (scenario == Scenario.LATENCY) {
-            // The events of the previous trial must not become a backlog.
-            testbed.prepare(scenario, plan.events(scenario));
-        }
+    private Map<Figure, Double> measure(Scenario scenario, Publisher publisher, int latencySeconds)
+            throws SQLException, InterruptedException, ExecutionException, IOException {
         try (Trial trial = testbed.start(publisher, scenario, plan.events(scenario))) {
-            return switch (scenario) {
-                case LATENCY -> Latency.measure(trial, plan.seconds(), threads);
-                case MEMORY -> PeakHeap.measure(trial, threads);
-                default -> Drain.measure(trial);
+            return switch (scenario.kind) {
+                case DRAIN -> Drain.measure(trial);
+                case MEMORY -> LiveHeap.peakOfDrain(trial, threads);
+                case LATENCY -> Latency.measure(trial, scenario, latencySeconds, threads);
+                case IDLE -> Idle.measure(trial, Duration.ofSeconds(plan.shortSeconds()));
+                case HELD -> new HeldAggregate(trial, testbed.connect(), progress).measure(plan.held());
+                case WRITER -> throw new IllegalArgumentException("The writer scenario has no publisher.");
             };
         }
     }
@@ -130,8 +141,8 @@ public final class PipelineBenchmark {
     private void compareTables() throws SQLException, InterruptedException, ExecutionException {
         progress.accept("writer warm-up");
         WriterCost.measure(testbed.database(), 1, threads);
-        for (int round = 0; round < plan.rounds(); round++) {
-            for (Map.Entry<String, Double> table : WriterCost.measure(testbed.database(), plan.seconds(), threads)
+        for (int round = 0; round < plan.roundsOf(Scenario.WRITER, false); round++) {
+            for (Map.Entry<String, Double> table : WriterCost.measure(testbed.database(), plan.shortSeconds(), threads)
                     .entrySet()) {
                 add(Scenario.WRITER, round, table.getKey(), Map.of(Figure.INSERTS_PER_SECOND, table.getValue()));
             }
@@ -140,7 +151,8 @@ public final class PipelineBenchmark {
 
     private void add(Scenario scenario, int round, String contender, Map<Figure, Double> figures) {
         report.add(scenario, contender, figures);
-        show(scenario + " " + (round + 1) + "/" + plan.rounds(), contender, figures);
+        save.accept(report);
+        show(scenario + " round " + (round + 1), contender, figures);
     }
 
     private void show(String step, Object contender, Map<Figure, Double> figures) {

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 /** The samples of a run, with their medians, ranges and ratios to a baseline. */
 public final class PipelineReport {
 
-    private static final String ROW = "%-52s %9s %9s %9s %6s%n";
+    private static final String ROW = "%-56s %9s %9s %9s %6s%n";
 
     private final Plan plan;
     private final Map<Group, Map<String, List<Double>>> samples =
@@ -58,8 +58,8 @@ public final class PipelineReport {
                             .orElse("-"))));
         });
         return text
-                + "Rounds: %s. Ratios compare medians with %s, or with %s for the writer.%n"
-                        .formatted(plan.rounds(), Publisher.STOCK_TUNED, WriterCost.BARE);
+                + "Rounds: up to %s, or %s without a target. Ratios compare medians with %s, or with %s for the writer.%n"
+                        .formatted(plan.rounds(), plan.otherRounds(), Publisher.STOCK_TUNED, WriterCost.BARE);
     }
 
     /** Writes one object, with an entry in {@code results} for each scenario, figure and contender. */
@@ -69,6 +69,9 @@ public final class PipelineReport {
                 .put("java", System.getProperty("java.vm.version"))
                 .put("processors", Runtime.getRuntime().availableProcessors())
                 .put("rounds", plan.rounds())
+                .put("other_rounds", plan.otherRounds())
+                .put("latency_seconds", plan.seconds())
+                .put("held_events", plan.held())
                 .put("backlog_events", plan.backlog());
         ArrayNode results = report.putArray("results");
         samples.forEach((group, contenders) -> contenders.forEach((contender, values) -> {

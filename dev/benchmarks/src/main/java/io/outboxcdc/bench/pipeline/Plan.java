@@ -3,37 +3,77 @@ package io.outboxcdc.bench.pipeline;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
  * What a run measures, and for how long.
  *
+ * @param otherRounds replaces {@code rounds} for figures that have no target
+ * @param maxRounds limits the rounds of single scenarios
  * @param backlog events in a backlog of small payloads
+ * @param held events that wait for one dead letter
  * @param warmUps unmeasured drains for each contender
  * @param seconds length of a latency trial
  */
 public record Plan(
-        Set<Scenario> scenarios, Set<Publisher> publishers, int rounds, int backlog, int warmUps, int seconds) {
+        Set<Scenario> scenarios,
+        Set<Publisher> publishers,
+        int rounds,
+        int otherRounds,
+        Map<Scenario, Integer> maxRounds,
+        int backlog,
+        int held,
+        int warmUps,
+        int seconds) {
 
     public static Plan full(Set<Scenario> scenarios, Set<Publisher> publishers, int rounds) {
-        return new Plan(scenarios, publishers, rounds, 150_000, 3, 6);
+        return new Plan(scenarios, publishers, rounds, rounds, Map.of(), 150_000, 1_000_000, 3, 30);
     }
 
     public static Plan quick(Set<Scenario> scenarios, Set<Publisher> publishers, int rounds) {
-        return new Plan(scenarios, publishers, rounds, 30_000, 1, 2);
+        return new Plan(scenarios, publishers, rounds, rounds, Map.of(), 30_000, 30_000, 1, 2);
     }
 
+    public Plan withOtherRounds(int count) {
+        return new Plan(scenarios, publishers, rounds, count, maxRounds, backlog, held, warmUps, seconds);
+    }
+
+    public Plan withMaxRounds(Map<Scenario, Integer> limits) {
+        return new Plan(
+                scenarios, publishers, rounds, otherRounds, Map.copyOf(limits), backlog, held, warmUps, seconds);
+    }
+
+    int roundsOf(Scenario scenario, boolean hasTarget) {
+        return Math.min(hasTarget ? rounds : otherRounds, maxRounds.getOrDefault(scenario, Integer.MAX_VALUE));
+    }
+
+    /** Whether a selected scenario has a selected contender. */
+    public boolean measuresAnything() {
+        return scenarios.stream()
+                .anyMatch(scenario ->
+                        scenario == Scenario.WRITER || !order(scenario, 0).isEmpty());
+    }
+
+    /** The backlog that a trial starts with. A single event shows that the contender is streaming. */
     int events(Scenario scenario) {
-        if (scenario == Scenario.LATENCY) {
-            return 1;
-        }
-        return scenario.payloadBytes > 1000 ? backlog / 6 : backlog;
+        return switch (scenario.kind) {
+            case DRAIN, MEMORY -> scenario.payloadBytes > 1000 ? backlog / 6 : backlog;
+            case LATENCY, IDLE, HELD, WRITER -> 1;
+        };
     }
 
-    /** Rotates the contenders, so that none always runs first. */
-    List<Publisher> order(int round) {
+    /** The length of a trial that measures a mean, which needs less time than a percentile. */
+    int shortSeconds() {
+        return Math.max(2, seconds / 5);
+    }
+
+    /** The contenders of a round, rotated so that none always runs first. Empty after the last round. */
+    List<Publisher> order(Scenario scenario, int round) {
         List<Publisher> order = new ArrayList<>(new TreeSet<>(publishers));
+        order.removeIf(publisher ->
+                !scenario.includes(publisher) || round >= roundsOf(scenario, scenario.hasTarget(publisher)));
         Collections.rotate(order, -round);
         return order;
     }

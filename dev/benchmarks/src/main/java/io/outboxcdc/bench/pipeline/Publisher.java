@@ -3,6 +3,8 @@ package io.outboxcdc.bench.pipeline;
 /** The contenders: ways to get events out of the outbox. */
 public enum Publisher {
     OURS("ours"),
+    /** With {@code on.invalid.event=hold}. */
+    OURS_HOLD("ours-hold"),
     STOCK_TUNED("stock-tuned"),
     STOCK_DEFAULT("stock-default"),
     RELAY("relay"),

@@ -1,24 +1,96 @@
 package io.outboxcdc.bench.pipeline;
 
+import static io.outboxcdc.bench.pipeline.Publisher.OURS;
+import static io.outboxcdc.bench.pipeline.Publisher.OURS_HOLD;
+import static io.outboxcdc.bench.pipeline.Publisher.RAW_SLOT;
+import static io.outboxcdc.bench.pipeline.Publisher.RELAY;
+import static io.outboxcdc.bench.pipeline.Publisher.STOCK_TUNED;
+
 /** The workloads, in the order in which they run. */
 public enum Scenario {
-    DRAIN_240B_X10("drain-240b-x10", 240, 10),
-    DRAIN_240B_X1("drain-240b-x1", 240, 1),
-    DRAIN_4KB_X10("drain-4kb-x10", 4096, 10),
-    DRAIN_4KB_X1("drain-4kb-x1", 4096, 1),
-    LATENCY("latency", 240, 1),
+    DRAIN_240B_X10("drain-240b-x10", Kind.DRAIN, 240, 10),
+    SHARDS_1("shards-1", Kind.DRAIN, 240, 10),
+    SHARDS_2("shards-2", Kind.DRAIN, 240, 10),
+    SHARDS_4("shards-4", Kind.DRAIN, 240, 10),
+    HELD("held", Kind.HELD, 240, 1000),
+    DRAIN_240B_X1("drain-240b-x1", Kind.DRAIN, 240, 1),
+    DRAIN_4KB_X1("drain-4kb-x1", Kind.DRAIN, 4096, 1),
+    DRAIN_4KB_X10("drain-4kb-x10", Kind.DRAIN, 4096, 10),
     /** A drain of its own, because its forced garbage collections would distort the others. */
-    MEMORY("memory", 4096, 10),
-    WRITER("writer", 240, 1);
+    MEMORY("memory", Kind.MEMORY, 4096, 10),
+    IDLE_20("idle-20", Kind.IDLE, 240, 1),
+    IDLE_1("idle-1", Kind.IDLE, 240, 1),
+    LATENCY("latency", Kind.LATENCY, 240, 1),
+    LATENCY_5000("latency-5000", Kind.LATENCY, 240, 5),
+    LATENCY_10("latency-10", Kind.LATENCY, 240, 1),
+    WRITER("writer", Kind.WRITER, 240, 1),
+    /** These come last, because they restart the worker. */
+    AT_LEAST_ONCE_DRAIN("at-least-once-drain", Kind.DRAIN, 240, 10),
+    AT_LEAST_ONCE_LATENCY("at-least-once-latency", Kind.LATENCY, 240, 1);
 
+    enum Kind {
+        DRAIN,
+        MEMORY,
+        LATENCY,
+        IDLE,
+        WRITER,
+        HELD
+    }
+
+    final Kind kind;
     final int payloadBytes;
     final int rowsPerTransaction;
     private final String label;
 
-    Scenario(String label, int payloadBytes, int rowsPerTransaction) {
+    Scenario(String label, Kind kind, int payloadBytes, int rowsPerTransaction) {
         this.label = label;
+        this.kind = kind;
         this.payloadBytes = payloadBytes;
         this.rowsPerTransaction = rowsPerTransaction;
+    }
+
+    boolean includes(Publisher publisher) {
+        return switch (this) {
+            case DRAIN_240B_X10 -> true;
+            case DRAIN_240B_X1, DRAIN_4KB_X1, DRAIN_4KB_X10, LATENCY -> publisher != OURS_HOLD;
+            case MEMORY -> publisher != OURS_HOLD && publisher != RAW_SLOT;
+            case SHARDS_1, SHARDS_2, SHARDS_4 -> publisher == OURS;
+            case HELD -> publisher == OURS_HOLD;
+            case WRITER -> false;
+            default -> publisher == OURS || publisher == STOCK_TUNED;
+        };
+    }
+
+    /** Whether one of the project's performance targets depends on this contender's result. */
+    boolean hasTarget(Publisher publisher) {
+        boolean compared = publisher == OURS || publisher == STOCK_TUNED;
+        return switch (this) {
+            case DRAIN_240B_X10 -> compared || publisher == OURS_HOLD;
+            case DRAIN_4KB_X10 -> compared || publisher == RELAY;
+            case LATENCY, IDLE_20 -> compared;
+            default -> false;
+        };
+    }
+
+    boolean exactlyOnce() {
+        return this != AT_LEAST_ONCE_DRAIN && this != AT_LEAST_ONCE_LATENCY;
+    }
+
+    int shards() {
+        return switch (this) {
+            case SHARDS_2 -> 2;
+            case SHARDS_4 -> 4;
+            default -> 1;
+        };
+    }
+
+    int connectors() {
+        return this == IDLE_20 ? 20 : shards();
+    }
+
+    /** Of a latency scenario. */
+    int transactionsPerSecond() {
+        return this == LATENCY_10 ? 10 : 1000;
     }
 
     @Override

@@ -1,20 +1,26 @@
 package io.outboxcdc.bench.pipeline;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackProcess;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -25,14 +31,15 @@ final class Testbed {
     private static final String TEMPLATE_SLOT = "outbox";
 
     /** The relay consumes its backlog, which therefore has to be rewritten for each trial. */
-    private static final int RELAY_BACKLOG_DIVISOR = 4;
+    private static final int MAX_RELAY_BACKLOG = 50_000;
 
     private final LocalStack stack;
     private final ConnectorConfigs configs;
     private final BenchDatabase database;
     private final BenchDatabase relayDatabase;
     private @Nullable StackProcess relay;
-    private int trials;
+    private List<Integer> backlogShape = List.of();
+    private int slots;
 
     Testbed(LocalStack stack, Path home) throws IOException, SQLException, InterruptedException, ExecutionException {
         this.stack = stack;
@@ -44,13 +51,23 @@ final class Testbed {
         // Background work would be charged to whichever contender happens to run.
         database.execute(
                 "ALTER SYSTEM SET autovacuum = off",
-                "SELECT pg_reload_conf()",
+                "ALTER SYSTEM SET max_connections = 200",
+                "ALTER SYSTEM SET max_wal_senders = 50",
+                "ALTER SYSTEM SET max_replication_slots = 50",
                 "CREATE PUBLICATION " + ConnectorConfigs.STOCK_PUBLICATION
                         + " FOR TABLE outbox WITH (publish = 'insert')");
+        database.createShardPublications(Scenario.SHARDS_2.shards());
+        database.createShardPublications(Scenario.SHARDS_4.shards());
+        restart(stack.postgresProcess().orElseThrow());
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", stack.bootstrapServers()))) {
             NewTopic topic = new NewTopic(BenchDatabase.TOPIC, 3, (short) 1)
                     .configs(Map.of("segment.bytes", "134217728", "retention.bytes", "268435456"));
             admin.createTopics(List.of(topic)).all().get();
+            // Kafka's default. The local broker starts with version 1.
+            FeatureUpdate two = new FeatureUpdate((short) 2, FeatureUpdate.UpgradeType.UPGRADE);
+            admin.updateFeatures(Map.of("transaction.version", two), new UpdateFeaturesOptions())
+                    .all()
+                    .get();
         }
     }
 
@@ -58,37 +75,81 @@ final class Testbed {
         return database;
     }
 
-    /** Replaces the backlog that the following trials start with. */
+    ConnectRest connect() {
+        return stack.connect();
+    }
+
+    /** Restarts only the worker, so that the broker stays warm. */
+    void disableExactlyOnce() throws IOException {
+        Files.writeString(
+                stack.workFolder().resolve("connect/worker.properties"),
+                "\nexactly.once.source.support=disabled\n",
+                StandardOpenOption.APPEND);
+        restart(stack.connectProcess());
+    }
+
+    private static void restart(StackProcess process) {
+        process.stop();
+        process.start();
+    }
+
+    /** Writes the backlog that a trial starts with, unless the previous drain had the same. */
     void prepare(Scenario scenario, int events) throws SQLException {
+        List<Integer> shape = List.of(events, scenario.payloadBytes, scenario.rowsPerTransaction);
+        if (events > 1 && shape.equals(backlogShape)) {
+            return;
+        }
+        backlogShape = shape;
         database.dropSlot(TEMPLATE_SLOT);
         database.execute(
-                "TRUNCATE outbox", "SELECT pg_create_logical_replication_slot('" + TEMPLATE_SLOT + "', 'pgoutput')");
+                "TRUNCATE outbox, outbox_held",
+                "SELECT pg_create_logical_replication_slot('" + TEMPLATE_SLOT + "', 'pgoutput')");
         database.fill(events, scenario.payloadBytes, scenario.rowsPerTransaction);
         database.execute("CHECKPOINT");
     }
 
     Trial start(Publisher publisher, Scenario scenario, int events) throws SQLException {
         if (publisher == Publisher.RELAY) {
-            return startRelay(scenario, Math.max(1, events / RELAY_BACKLOG_DIVISOR));
+            return startRelay(scenario, Math.min(events, MAX_RELAY_BACKLOG));
         }
-        // A new name has no stored offset.
-        String name = publisher.name().toLowerCase(Locale.ROOT) + "_" + ++trials;
-        database.execute("SELECT pg_copy_logical_replication_slot('" + TEMPLATE_SLOT + "', '" + name + "')");
+        prepare(scenario, events);
         if (publisher == Publisher.RAW_SLOT) {
-            return new Trial(
-                    new SlotFeed(database.address(), name, scenario != Scenario.LATENCY),
-                    database,
-                    Optional.empty(),
-                    events,
-                    () -> database.dropSlot(name));
+            String slot = copySlot();
+            Feed feed = new SlotFeed(database.address(), slot, scenario.kind != Scenario.Kind.LATENCY);
+            return new Trial(feed, database, Optional.empty(), events, () -> database.dropSlot(slot));
+        }
+        return startConnectors(configs.of(publisher, scenario), scenario, events);
+    }
+
+    Trial startConnectors(ObjectNode config, Scenario scenario, int events) throws SQLException {
+        List<String> names = new ArrayList<>();
+        for (int i = 0; i < scenario.connectors(); i++) {
+            String name = copySlot();
+            config.put("slot.name", name).put("topic.prefix", "outbox" + i);
+            if (scenario.shards() > 1) {
+                config.put("publication.name", BenchDatabase.shardPublication(i, scenario.shards()));
+            }
+            // Stopped at first, so that shards start together.
+            connect().createStopped(name, config.toString());
+            names.add(name);
         }
         Feed feed = new TopicFeed(stack.bootstrapServers());
-        stack.connect().put(name, configs.json(publisher, name));
-        return new Trial(feed, database, ProcessHandle.of(stack.connectProcess().pid()), events, () -> {
-            stack.connect().status(name).ifPresent(ConnectorStatus::throwIfFailed);
-            stack.connect().delete(name);
-            database.dropSlot(name);
+        names.forEach(connect()::resume);
+        int delivered = events * scenario.connectors() / scenario.shards();
+        return new Trial(feed, database, ProcessHandle.of(stack.connectProcess().pid()), delivered, () -> {
+            names.forEach(name -> connect().status(name).ifPresent(ConnectorStatus::throwIfFailed));
+            names.forEach(connect()::delete);
+            for (String name : names) {
+                database.dropSlot(name);
+            }
         });
+    }
+
+    /** Returns a new name, which has no stored offset. */
+    private String copySlot() throws SQLException {
+        String name = "trial_" + ++slots;
+        database.execute("SELECT pg_copy_logical_replication_slot('" + TEMPLATE_SLOT + "', '" + name + "')");
+        return name;
     }
 
     /** The relay keeps running, to stay warm. Its backlog is one transaction, so that it appears at once. */

@@ -17,7 +17,7 @@ import java.util.function.IntConsumer;
 record Trial(Feed feed, BenchDatabase database, Optional<ProcessHandle> jvm, int backlog, Cleanup cleanup)
         implements AutoCloseable {
 
-    private static final Duration STALL = Duration.ofMinutes(2);
+    static final Duration STALL = Duration.ofMinutes(2);
 
     interface Cleanup {
         void run() throws SQLException;
@@ -41,6 +41,10 @@ record Trial(Feed feed, BenchDatabase database, Optional<ProcessHandle> jvm, int
             throw new StackException("The benchmark received " + received + " of " + events
                     + " events. Check the free disk space, and rerun with --work-folder to keep the logs.");
         }
+    }
+
+    Optional<Duration> cpu() {
+        return jvm.flatMap(process -> process.info().totalCpuDuration());
     }
 
     @Override

@@ -53,7 +53,7 @@ final class WriterCost {
             throws SQLException, InterruptedException {
         try (Connection connection = database.address().connect();
                 Statement statement = connection.createStatement();
-                PreparedStatement insert = connection.prepareStatement(BenchDatabase.insertInto(table))) {
+                PreparedStatement insert = connection.prepareStatement(BenchDatabase.insertInto(table, 1))) {
             // Waiting for the disk would hide the difference.
             statement.execute("SET synchronous_commit = off");
             connected.countDown();

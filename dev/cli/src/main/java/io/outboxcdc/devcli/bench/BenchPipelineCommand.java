@@ -17,7 +17,9 @@ import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -27,7 +29,7 @@ import java.util.concurrent.Callable;
         name = "pipeline",
         description = {
             "Benchmarks this pipeline against stock Debezium on a temporary local stack: throughput, latency, CPU, memory and insert cost.",
-            "Takes about 25 minutes on two cores, 4 GB of memory and 5 GB of disk. Run it on an idle machine."
+            "Takes over an hour on two cores, 4 GB of memory and 5 GB of disk. Run it on an idle machine."
         })
 final class BenchPipelineCommand implements Callable<Integer> {
 
@@ -41,7 +43,7 @@ final class BenchPipelineCommand implements Callable<Integer> {
 
     @Option(
             names = "--quick",
-            description = "Finish within five minutes. The JVMs are not fully warm, so the results are rough.")
+            description = "Use small backlogs and short trials. The JVMs are not fully warm, so the results are rough.")
     private boolean quick;
 
     @Option(
@@ -49,6 +51,19 @@ final class BenchPipelineCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "Trials per contender and scenario (default: 5, or 2 with --quick).")
     private @Nullable Integer rounds;
+
+    @Option(
+            names = "--other-rounds",
+            paramLabel = "N",
+            description = "Trials for figures without a performance target (default: --rounds).")
+    private @Nullable Integer otherRounds;
+
+    @Option(
+            names = "--max-rounds",
+            paramLabel = "SCENARIO=N",
+            split = ",",
+            description = "Limit the trials of these scenarios.")
+    private Map<Scenario, Integer> maxRounds = new EnumMap<>(Scenario.class);
 
     @Option(
             names = "--scenario",
@@ -76,23 +91,38 @@ final class BenchPipelineCommand implements Callable<Integer> {
         Plan plan = plan();
         StackOptions stack = StackOptions.of(Invocation.home());
         PrintWriter err = command.commandLine().getErr();
-        PipelineReport report =
-                PipelineBenchmark.run(plan, workFolder == null ? stack : stack.withWorkFolder(workFolder), step -> {
+        PipelineReport report = PipelineBenchmark.run(
+                plan,
+                workFolder == null ? stack : stack.withWorkFolder(workFolder),
+                step -> {
                     err.println("  " + step);
                     err.flush();
-                });
+                },
+                partial -> json.write(partial::writeJson));
         command.commandLine().getOut().append(report.text()).flush();
-        json.write(report::writeJson);
         return 0;
     }
 
     private Plan plan() {
-        int count = Objects.requireNonNullElse(rounds, quick ? 2 : 5);
-        if (count < 1 || count > MAX_ROUNDS) {
-            throw UsageError.of(command, "--rounds is " + count + "; use 1 to " + MAX_ROUNDS + ".");
-        }
+        int count = checked("--rounds", Objects.requireNonNullElse(rounds, quick ? 2 : 5));
         Set<Scenario> selected = Objects.requireNonNullElse(scenarios, EnumSet.allOf(Scenario.class));
         Set<Publisher> publishers = Objects.requireNonNullElse(contenders, EnumSet.allOf(Publisher.class));
-        return quick ? Plan.quick(selected, publishers, count) : Plan.full(selected, publishers, count);
+        maxRounds.values().forEach(limit -> checked("--max-rounds", limit));
+        Plan plan = (quick ? Plan.quick(selected, publishers, count) : Plan.full(selected, publishers, count))
+                .withMaxRounds(maxRounds)
+                .withOtherRounds(checked("--other-rounds", Objects.requireNonNullElse(otherRounds, count)));
+        if (!plan.measuresAnything()) {
+            throw UsageError.of(
+                    command,
+                    "--contender " + publishers + " takes no part in --scenario " + selected + "; omit one option.");
+        }
+        return plan;
+    }
+
+    private int checked(String option, int count) {
+        if (count < 1 || count > MAX_ROUNDS) {
+            throw UsageError.of(command, option + " is " + count + "; use 1 to " + MAX_ROUNDS + ".");
+        }
+        return count;
     }
 }

@@ -15,6 +15,7 @@ class BenchPipelineCommandTest {
     @ParameterizedTest
     @CsvSource({
         "--rounds, 0",
+        "--other-rounds, 0",
         "--rounds, 1000",
         "--scenario, drain",
         "--contender, debezium",

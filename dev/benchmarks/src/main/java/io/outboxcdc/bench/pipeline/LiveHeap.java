@@ -17,14 +17,24 @@ import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
-/** Samples a JVM's heap after forced collections during a drain. Resident memory would only show the configured heap size. */
-final class PeakHeap {
+/** Samples a JVM's heap after forced collections. Resident memory would only show the configured heap size. */
+final class LiveHeap {
 
     private static final long INTERVAL_MILLIS = 300;
+    private static final double MIB = 1 << 20;
 
-    private PeakHeap() {}
+    private LiveHeap() {}
 
-    static Map<Figure, Double> measure(Trial trial, ExecutorService threads)
+    /** In MiB. */
+    static double now(Trial trial) throws IOException, InterruptedException {
+        try {
+            return sample(trial.jvm().orElseThrow(), new CountDownLatch(0)) / MIB;
+        } catch (AttachNotSupportedException e) {
+            throw new IOException("cannot attach to the worker", e);
+        }
+    }
+
+    static Map<Figure, Double> peakOfDrain(Trial trial, ExecutorService threads)
             throws SQLException, InterruptedException, ExecutionException {
         CountDownLatch drained = new CountDownLatch(1);
         Future<Long> peak = threads.submit(() -> sample(trial.jvm().orElseThrow(), drained));
@@ -33,7 +43,7 @@ final class PeakHeap {
         } finally {
             drained.countDown();
         }
-        return Map.of(Figure.PEAK_HEAP_MIB, peak.get() / 1048576.0);
+        return Map.of(Figure.PEAK_HEAP_MIB, peak.get() / MIB);
     }
 
     @SuppressWarnings("BanJNDI") // the address comes from our own child process
