@@ -63,7 +63,7 @@ BEGIN
     IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = outbox_table AND attname = 'published_at' AND NOT atthasdef) THEN
         RAISE EXCEPTION 'the polling relay publishes public.outbox'
             USING ERRCODE = 'object_not_in_prerequisite_state',
-                  HINT = 'Apply only scripts 10, 15, 20 and 65. To switch to the connector, see '
+                  HINT = 'Apply only scripts 10, 15, 20, 55 and 65. To switch to the connector, see '
                       'docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc.';
     END IF;
 

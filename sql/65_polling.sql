@@ -129,6 +129,10 @@ BEGIN
     IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'letter_batch') THEN
         ALTER TABLE public.outbox_shard ADD COLUMN letter_batch text;
     END IF;
+    -- When a relay began to record its letters, and the size above which an earlier row may be an event's only copy.
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'letters_since') THEN
+        ALTER TABLE public.outbox_shard ADD COLUMN letters_since timestamptz, ADD COLUMN large_row_bytes bigint;
+    END IF;
     -- As in 25_upkeep.sql, which the relay does not need otherwise.
     IF to_regclass('public.outbox_kept_row') IS NULL THEN
         CREATE TABLE public.outbox_kept_row (

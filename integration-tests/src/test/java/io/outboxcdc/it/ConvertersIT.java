@@ -60,6 +60,33 @@ class ConvertersIT extends OperatedPipeline {
     }
 
     @Test
+    void aRejectedEventHoldsItsAggregateEvenIfAFollowerIsFilteredOut() throws Exception {
+        ConvertedOutbox held = new ConvertedOutbox(pipeline.stack(), topics, "outbox");
+        outbox.dropAllChecks();
+        held.connector("""
+                transforms=outbox,filter,cast transforms.outbox.on.invalid.event=hold transforms.outbox.route.tombstone.on.empty.payload=true
+                transforms.filter.type=org.apache.kafka.connect.transforms.Filter transforms.filter.predicate=empty
+                predicates=empty predicates.empty.type=org.apache.kafka.connect.transforms.predicates.RecordIsTombstone
+                transforms.cast.type=org.apache.kafka.connect.transforms.Cast$Value transforms.cast.spec=int32""").deploy(pipeline.stack().connect());
+        UUID rejected = UUID.randomUUID();
+        UUID follower = UUID.randomUUID();
+        outbox.execute(held.insertSql(rejected, "a", PAYLOAD)
+                + held.insertSql(follower, "a", "2")
+                + "INSERT INTO outbox (aggregate_type, aggregate_id) VALUES ('outbox', 'a')");
+        UUID other = held.insert("b", "0");
+        held.await(held.events(), other);
+        assertThat(topics.idsOf(held.events())).containsExactly(other);
+
+        held.rebuild(rejected, "--set payload=1");
+        held.await(held.events(), follower);
+        UUID later = held.insert("a", "3");
+        held.await(held.events(), later);
+
+        assertThat(topics.idsOf(held.events())).hasSize(4).containsSubsequence(rejected, follower, later);
+        assertThat(topics.idsOf(held.letters())).containsExactly(rejected);
+    }
+
+    @Test
     void cloudEventsConverterGetsItsMetadataAndDoesNotEmptyALetter() throws Exception {
         ConvertedOutbox cloud = new ConvertedOutbox(pipeline.stack(), topics, "cloud").start("jsonb", """
                 heartbeat.interval.ms=0 header.converter=JsonConverter

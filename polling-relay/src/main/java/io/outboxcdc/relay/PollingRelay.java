@@ -1,5 +1,7 @@
 package io.outboxcdc.relay;
 
+import java.util.Objects;
+
 import io.outboxcdc.relay.config.Configuration;
 import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.EventRow;
@@ -67,7 +69,7 @@ public final class PollingRelay implements AutoCloseable {
                 Clock.systemUTC());
         this.shards = new Shards(context, ManagementFactory.getRuntimeMXBean().getName() + " " + UUID.randomUUID());
         Configuration.Retention retention = configuration.retention();
-        this.cleanUp = new CleanUp(configuration.database(), retention.keep(), retention.batchRows());
+        this.cleanUp = new CleanUp(configuration.database(), retention.keep(), retention.batchRows(), Long.parseLong(Objects.requireNonNull(configuration.router().get("max.record.bytes")).strip()));
         this.calls = new WakeUpCalls(configuration.database(), RECONNECT, shards::call);
         this.timers = Executors.newScheduledThreadPool(3, work -> daemon(work, "relay-timer"));
         try {

@@ -136,7 +136,7 @@ class RelayQueuesIT extends EachPostgresVersion {
         write("order", 1, 2);
         List<EventRow> next = poll(Set.of());
         List<Letter> letters = List.of(new Letter(next.get(0), PAYLOAD_MISSING));
-        CleanUp cleanUp = new CleanUp(source, Duration.ZERO, 10);
+        CleanUp cleanUp = new CleanUp(source, Duration.ZERO, 10, 1_000_000);
         new LetterRows(sql, 0).announce(letters, BatchNote.of(1, next));
         publish(next);
 
@@ -144,7 +144,7 @@ class RelayQueuesIT extends EachPostgresVersion {
         assertThat(operator.run("SELECT payload FROM {outbox}")).containsExactly("1");
 
         operator.run(
-                "DROP TABLE {outbox_kept_row}, {outbox_held} CASCADE; ALTER TABLE {outbox_shard} DROP letter_batch");
+                "DROP TABLE {outbox_kept_row}, {outbox_held} CASCADE; ALTER TABLE {outbox_shard} DROP letter_batch, DROP letters_since");
         new LetterRows(sql, 0).announce(letters, BatchNote.of(1, next));
         assertThat(cleanUp.run()).isOne();
         assertThat(HoldChecks.atStart(sql, layout, false)).isEmpty();

@@ -53,8 +53,21 @@ class RelayStatementsIT extends EachPostgresVersion {
             assertThat(rows.unmarked(note)).hasSize(1);
             assertThat(rows.mark(note)).isOne();
             assertThat(rows.oldest()).isEmpty();
-            assertThat(new CleanUp(source, Duration.ZERO, 10).run()).isOne();
+            assertThat(new CleanUp(source, Duration.ZERO, 10, 1_000_000).run()).isOne();
         }
+    }
+
+    @Test
+    void aLargeRowThatAnEarlierReleasePublishedSurvivesEvenAHigherLimit() throws SQLException {
+        Database source = install();
+        String publish = "INSERT INTO " + TABLE.sql() + " (aggregate_type, aggregate_id, payload, published_at) VALUES ('order', '%s', to_jsonb(repeat('x', %s)), now())";
+        database.run(publish.formatted("earlier", 20_000), publish.formatted("small", 10));
+        assertThat(new CleanUp(source, Duration.ZERO, 10, 10_000).run()).isOne();
+        database.run(publish.formatted("later", 20_000));
+
+        assertThat(new CleanUp(source, Duration.ZERO, 10, 1_000_000).run()).isOne();
+
+        assertThat(database.query("SELECT aggregate_id FROM " + TABLE.sql())).containsExactly("earlier");
     }
 
     @ParameterizedTest

@@ -105,7 +105,7 @@ public final class OutboxUpkeep {
             note(Kind.DELETED, table.table(), deleted + (deleted == 1 ? " row" : " rows"));
         }
         if (kept != null) {
-            note(Kind.KEPT, table.table(), "no rows deleted: " + kept);
+            note(Kind.KEPT, table.table(), (deleted > 0 ? "no more rows deleted: " : "no rows deleted: ") + kept);
         }
     }
 

@@ -10,18 +10,20 @@ public final class CleanUp {
     private final Database database;
     private final Duration retention;
     private final int batchRows;
+    private final long largeRowBytes;
 
-    public CleanUp(Database database, Duration retention, int batchRows) {
+    public CleanUp(Database database, Duration retention, int batchRows, long maxRecordBytes) {
         this.database = database;
         this.retention = retention;
         this.batchRows = batchRows;
+        this.largeRowBytes = maxRecordBytes / 10 * 9;
     }
 
     /** Removes one batch of what is old enough, and returns how many there were. */
     public int run() throws SQLException {
         try (Connection connection = database.connect()) {
             Statements sql = new Statements(connection, database.table());
-            String unneeded = notListed(sql, "kept_row", "kept_at") + notListed(sql, "held", "hold_key");
+            String unneeded = notListed(sql, "kept_row", "kept_at") + notListed(sql, "held", "hold_key") + notUnrecorded(sql);
             // created_at has the index; a row that waited long is kept for the retention from its publication on.
             return sql.run("""
                     DELETE FROM {outbox} WHERE ctid = ANY (ARRAY(
@@ -32,6 +34,18 @@ public final class CleanUp {
                     RETURNING 1""".formatted(unneeded), retention.toMillis(), retention.toMillis(), batchRows)
                     .size();
         }
+    }
+
+    /** Spares the large rows that were published before letters were recorded, because a letter may have omitted their payload. */
+    private String notUnrecorded(Statements sql) throws SQLException {
+        String since = "NULL";
+        String bytes = String.valueOf(largeRowBytes);
+        if (sql.has("shard", "letters_since")) {
+            sql.run("UPDATE {outbox_shard} SET letters_since = now(), large_row_bytes = ? WHERE shard = 0 AND letters_since IS NULL", largeRowBytes);
+            since = "(SELECT letters_since FROM {outbox_shard} WHERE shard = 0)";
+            bytes = "(SELECT large_row_bytes FROM {outbox_shard} WHERE shard = 0)";
+        }
+        return " AND CASE WHEN published_at >= %1$s THEN true WHEN pg_column_size(event.*) > %2$s THEN false ELSE octet_length(ROW(event.*)::text) <= %2$s END".formatted(since, bytes);
     }
 
     /** Spares the rows that dead letters and holds need. Older SQL lacks these tables. */
