@@ -29,9 +29,8 @@ class InstalledArchiveIT {
     static void unpack() throws Exception {
         String name = "outbox-cdc-" + TestHome.projectVersion();
         Path target = Files.createDirectory(folder.resolve("my tools"));
-        Shell.run("tar xzf dist/target/$NAME.tar.gz -C \"$TARGET\"", Map.of("NAME", name, "TARGET", target.toString()));
+        home = InstalledArchive.unpack(target).home();
         assertThat(target.toFile().list()).containsExactly(name);
-        home = target.resolve(name);
     }
 
     @Test

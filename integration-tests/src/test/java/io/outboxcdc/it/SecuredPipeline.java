@@ -28,6 +28,8 @@ import java.util.TreeMap;
  */
 final class SecuredPipeline implements AutoCloseable {
 
+    static final String OAUTH_MODULE = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required";
+
     private static final String PAGE = "docs/how-to/secure-the-pipeline.md";
     private static final String FOLDER_OF_THE_PAGE = "/opt/kafka/secrets";
     private static final String KAFKA_OF_THE_PAGE = "kafka:9093";
@@ -80,7 +82,7 @@ final class SecuredPipeline implements AutoCloseable {
                 "ssl.truststore.location", certificate.certificate().toString(),
                 "listener.name.controller.ssl.client.auth", "required"));
         settings.putAll(Map.of(
-                "sasl.enabled.mechanisms", "SCRAM-SHA-512,PLAIN",
+                "sasl.enabled.mechanisms", "SCRAM-SHA-512,PLAIN,OAUTHBEARER",
                 "sasl.mechanism.inter.broker.protocol", "PLAIN",
                 "listener.name.clients.plain.sasl.jaas.config",
                         plain() + " user_admin=\"" + ServerCertificate.PASSWORD + "\";",
@@ -88,6 +90,9 @@ final class SecuredPipeline implements AutoCloseable {
                         "org.apache.kafka.common.security.scram.ScramLoginModule required;",
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users", "User:admin;User:" + ServerCertificate.NAME));
+        settings.put(
+                "listener.name.clients.oauthbearer.sasl.jaas.config",
+                OAUTH_MODULE + " unsecuredLoginStringClaim_sub=\"admin\";");
         return settings;
     }
 
@@ -197,7 +202,7 @@ final class SecuredPipeline implements AutoCloseable {
                 .toList();
     }
 
-    private static Map<String, String> properties(String text) {
+    static Map<String, String> properties(String text) {
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(text));

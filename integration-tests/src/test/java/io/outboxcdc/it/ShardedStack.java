@@ -68,7 +68,7 @@ record ShardedStack(LocalStack stack, Path folder, int count) {
         return SlotMonitor.start(ConfigurationReader.read(file, environment(), AlertRule.names()));
     }
 
-    private Map<String, String> environment() {
+    Map<String, String> environment() {
         PostgresAddress database = stack.postgres();
         return Map.of(
                 "JDBC_URL",
