@@ -163,7 +163,7 @@ class SecuredShardsIT {
         UUID discarded = outbox.insert(OutboxRow.of("no topic").key(key));
         topics.await("outbox.dead-letter", discarded, SOON);
 
-        assertThat(run("deadletters list")).contains(redriven.toString());
+        assertThat(run(3, "deadletters list")).contains(redriven.toString());
         assertThat(run("deadletters show " + redriven)).contains("TOPIC_ILLEGAL");
         run("deadletters discard --yes " + discarded);
         run("deadletters redrive --yes --set aggregate_type=fixed " + redriven);
@@ -197,7 +197,11 @@ class SecuredShardsIT {
     }
 
     private static String run(String line) throws Exception {
-        return sharded.run(0, (line + " --kafka-config=" + secured.clientFile("outbox-operator")).split(" "))
+        return run(0, line);
+    }
+
+    private static String run(int exitCode, String line) throws Exception {
+        return sharded.run(exitCode, (line + " --kafka-config=" + secured.clientFile("outbox-operator")).split(" "))
                 .output();
     }
 

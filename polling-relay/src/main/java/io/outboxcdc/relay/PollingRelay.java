@@ -1,7 +1,5 @@
 package io.outboxcdc.relay;
 
-import java.util.Objects;
-
 import io.outboxcdc.relay.config.Configuration;
 import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.EventRow;
@@ -36,6 +34,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -69,7 +68,12 @@ public final class PollingRelay implements AutoCloseable {
                 Clock.systemUTC());
         this.shards = new Shards(context, ManagementFactory.getRuntimeMXBean().getName() + " " + UUID.randomUUID());
         Configuration.Retention retention = configuration.retention();
-        this.cleanUp = new CleanUp(configuration.database(), retention.keep(), retention.batchRows(), Long.parseLong(Objects.requireNonNull(configuration.router().get("max.record.bytes")).strip()));
+        this.cleanUp = new CleanUp(
+                configuration.database(),
+                retention.keep(),
+                retention.batchRows(),
+                Long.parseLong(Objects.requireNonNull(configuration.router().get("max.record.bytes"))
+                        .strip()));
         this.calls = new WakeUpCalls(configuration.database(), RECONNECT, shards::call);
         this.timers = Executors.newScheduledThreadPool(3, work -> daemon(work, "relay-timer"));
         try {

@@ -135,7 +135,7 @@ class RelayQueuesIT extends EachPostgresVersion {
     void retentionKeepsTheRowOfALetterAndStillWorksOnOlderSql() throws SQLException {
         write("order", 1, 2);
         List<EventRow> next = poll(Set.of());
-        List<Letter> letters = List.of(new Letter(next.get(0), PAYLOAD_MISSING));
+        List<Letter> letters = List.of(new Letter(next.get(0), PAYLOAD_MISSING.name(), false));
         CleanUp cleanUp = new CleanUp(source, Duration.ZERO, 10, 1_000_000);
         new LetterRows(sql, 0).announce(letters, BatchNote.of(1, next));
         publish(next);
@@ -180,7 +180,7 @@ class RelayQueuesIT extends EachPostgresVersion {
     /** Prepares a batch in which the next event is a letter. */
     private List<EventRow> reject(DeadLetterReason reason) throws SQLException {
         EventRow row = poll(Set.of()).get(0);
-        holds.hold(List.of(new Letter(row, reason)));
+        holds.hold(List.of(new Letter(row, reason.name(), reason.blamesType())));
         return List.of(row);
     }
 

@@ -60,7 +60,8 @@ class RelayStatementsIT extends EachPostgresVersion {
     @Test
     void aLargeRowThatAnEarlierReleasePublishedSurvivesEvenAHigherLimit() throws SQLException {
         Database source = install();
-        String publish = "INSERT INTO " + TABLE.sql() + " (aggregate_type, aggregate_id, payload, published_at) VALUES ('order', '%s', to_jsonb(repeat('x', %s)), now())";
+        String publish = "INSERT INTO " + TABLE.sql()
+                + " (aggregate_type, aggregate_id, payload, published_at) VALUES ('order', '%s', to_jsonb(repeat('x', %s)), now())";
         database.run(publish.formatted("earlier", 20_000), publish.formatted("small", 10));
         assertThat(new CleanUp(source, Duration.ZERO, 10, 10_000).run()).isOne();
         database.run(publish.formatted("later", 20_000));

@@ -23,7 +23,8 @@ public final class CleanUp {
     public int run() throws SQLException {
         try (Connection connection = database.connect()) {
             Statements sql = new Statements(connection, database.table());
-            String unneeded = notListed(sql, "kept_row", "kept_at") + notListed(sql, "held", "hold_key") + notUnrecorded(sql);
+            String unneeded =
+                    notListed(sql, "kept_row", "kept_at") + notListed(sql, "held", "hold_key") + notUnrecorded(sql);
             // created_at has the index; a row that waited long is kept for the retention from its publication on.
             return sql.run("""
                     DELETE FROM {outbox} WHERE ctid = ANY (ARRAY(
@@ -41,11 +42,14 @@ public final class CleanUp {
         String since = "NULL";
         String bytes = String.valueOf(largeRowBytes);
         if (sql.has("shard", "letters_since")) {
-            sql.run("UPDATE {outbox_shard} SET letters_since = now(), large_row_bytes = ? WHERE shard = 0 AND letters_since IS NULL", largeRowBytes);
+            sql.run(
+                    "UPDATE {outbox_shard} SET letters_since = now(), large_row_bytes = ? WHERE shard = 0 AND letters_since IS NULL",
+                    largeRowBytes);
             since = "(SELECT letters_since FROM {outbox_shard} WHERE shard = 0)";
             bytes = "(SELECT large_row_bytes FROM {outbox_shard} WHERE shard = 0)";
         }
-        return " AND CASE WHEN published_at >= %1$s THEN true WHEN pg_column_size(event.*) > %2$s THEN false ELSE octet_length(ROW(event.*)::text) <= %2$s END".formatted(since, bytes);
+        return " AND CASE WHEN published_at >= %1$s THEN true WHEN pg_column_size(event.*) > %2$s THEN false ELSE octet_length(ROW(event.*)::text) <= %2$s END"
+                .formatted(since, bytes);
     }
 
     /** Spares the rows that dead letters and holds need. Older SQL lacks these tables. */

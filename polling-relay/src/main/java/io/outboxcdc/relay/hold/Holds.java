@@ -129,8 +129,8 @@ public final class Holds {
                 HoldSql.HOLD,
                 ids(rows),
                 seqs(rows),
-                holding.stream().map(letter -> letter.reason().name()).toArray(String[]::new),
-                holding.stream().map(letter -> letter.reason().blamesType()).toArray(Boolean[]::new));
+                holding.stream().map(Letter::reason).toArray(String[]::new),
+                holding.stream().map(Letter::blamesType).toArray(Boolean[]::new));
         if (!newKeys.isEmpty()) {
             // The shards share the limit.
             sql.run(

@@ -99,6 +99,7 @@ public final class EventRecords {
         }
         String reason =
                 new String(record.headers().lastHeader(DEAD_LETTER_HEADER).value(), StandardCharsets.UTF_8);
-        return Optional.of(new Letter(row, DeadLetterReason.valueOf(reason)));
+        return Optional.of(
+                new Letter(row, reason, DeadLetterReason.valueOf(reason).blamesType()));
     }
 }
