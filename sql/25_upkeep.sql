@@ -15,7 +15,7 @@
 --   outbox_delete_old      deletes one batch of old rows from a plain outbox
 --
 -- The functions run with the owner's privileges. Only members of outbox_owner can call them, except that
--- outbox_cdc and outbox_monitor can call outbox_keep_events and outbox_keep_rows.
+-- outbox_cdc and outbox_monitor can call outbox_keep_events and outbox_keep_rows, and outbox_cdc outbox_letter_limit.
 --
 -- Settings: outbox.partition_by, as in 20_outbox.sql.
 
@@ -204,6 +204,13 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $rows$
     ON CONFLICT (event_id) DO UPDATE SET kept_at = excluded.kept_at
 $rows$;
 
+-- The connector reports the size limit of its letters. That protects letters that predate it, or whose record a failover lost.
+CREATE OR REPLACE FUNCTION public.outbox_letter_limit(bytes int) RETURNS void
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $limit$
+    UPDATE public.outbox_upkeep SET large_row_bytes = fitting FROM greatest(0, least(bytes / 10 * 9, bytes - 1000)) AS fitting
+    WHERE large_row_bytes > fitting
+$limit$;
+
 -- A query for the event_id of each row that must stay. It is text because two of the tables are optional.
 CREATE OR REPLACE FUNCTION public.outbox_kept_query() RETURNS text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $query$
@@ -342,7 +349,7 @@ END
 $delete$;
 
 CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark', 'public.outbox_kept_row',
-    'public.outbox_large_row', 'public.outbox_letter_scan'], ARRAY['public.outbox_keep_rows(text[])',
+    'public.outbox_large_row', 'public.outbox_letter_scan'], ARRAY['public.outbox_keep_rows(text[])', 'public.outbox_letter_limit(int)',
     'public.outbox_kept_query()', 'public.outbox_kept_reason()', 'public.outbox_note_large_rows(regclass, tid[])',
     'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
     'public.outbox_slots_behind(pg_lsn)', 'public.outbox_delete_old()', 'public.outbox_keep_events(name, pg_lsn, pg_lsn)']);
@@ -352,6 +359,8 @@ REVOKE ALL ON FUNCTION public.outbox_upkeep_begins(), public.outbox_look_at_slot
 GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO outbox_cdc, outbox_monitor;
 REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]), public.outbox_kept_query(), public.outbox_kept_reason(),
     public.outbox_note_large_rows(regclass, tid[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION public.outbox_letter_limit(int) FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION public.outbox_letter_limit(int) TO outbox_cdc;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;
 GRANT SELECT ON public.outbox_upkeep, public.outbox_kept_row TO outbox_monitor;
 

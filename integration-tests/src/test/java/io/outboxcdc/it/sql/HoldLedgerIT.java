@@ -162,6 +162,20 @@ class HoldLedgerIT extends EachPostgresVersion {
     }
 
     @Test
+    void retentionLearnsALowerLimitAndKeepsItAfterItIsRaised() throws Exception {
+        try (SimulatedWorker worker = new SimulatedWorker(database, "outbox", true)) {
+            for (String limit : List.of("50000", "500000")) {
+                worker.config.put("transforms.r.max.record.bytes", limit);
+                worker.restart();
+                worker.deliver();
+
+                assertThat(database.one("SELECT large_row_bytes FROM outbox_upkeep"))
+                        .isEqualTo("45000");
+            }
+        }
+    }
+
+    @Test
     void aSupersededTaskCannotChangeTheHolds() throws Exception {
         try (SimulatedWorker worker = holding()) {
             database.run("UPDATE outbox_hold_reader SET first_step = first_step + 1");

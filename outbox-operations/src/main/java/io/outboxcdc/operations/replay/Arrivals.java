@@ -187,9 +187,10 @@ public final class Arrivals implements AutoCloseable {
 
     /** Where the routing is not understood, {@code --topics} decides. */
     private boolean isEventTopic(String topic) {
-        return routes.stream().anyMatch(topics::contains) && routes.stream().noneMatch(route -> route.contains("*"))
-                ? routes.contains(topic)
-                : topics.contains(topic) && !topics.deadLetters().contains(topic);
+        if (routes.stream().anyMatch(topics::contains) && routes.stream().noneMatch(route -> route.contains("*"))) {
+            return routes.contains(topic);
+        }
+        return topics.contains(topic) && !topics.deadLetters().contains(topic);
     }
 
     private interface Read<T> {

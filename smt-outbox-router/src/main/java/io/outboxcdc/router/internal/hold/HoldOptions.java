@@ -4,6 +4,7 @@ import io.debezium.config.Configuration;
 import io.outboxcdc.router.internal.config.Choice;
 import io.outboxcdc.router.internal.config.RouterOption;
 import io.outboxcdc.router.internal.config.Settings;
+import io.outboxcdc.router.internal.topic.TopicCatalog;
 import io.outboxcdc.router.internal.validate.SettingsReader;
 import org.apache.kafka.connect.errors.ConnectException;
 
@@ -62,9 +63,24 @@ public record HoldOptions(Map<String, String> config) {
         if (!problems().isEmpty()) {
             throw new ConnectException(String.join(" ", problems()));
         }
-        return holding()
-                .map(prefix -> SettingsReader.read(
-                        Configuration.from(config).subset(prefix, true).asMap()));
+        return holding().map(this::settings);
+    }
+
+    /** The size above which some router's dead letter omits columns. */
+    int letterLimit() {
+        return routers().stream()
+                .map(this::settings)
+                .filter(router -> router.onInvalidEvent() != Choice.OnInvalidEvent.FAIL)
+                .mapToInt(router -> Math.min(
+                        router.maxRecordBytes(),
+                        TopicCatalog.current().limits(router.deadLetterTopic()).maxRecordBytes()))
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    private Settings settings(String prefix) {
+        return SettingsReader.read(
+                Configuration.from(config).subset(prefix, true).asMap());
     }
 
     private Optional<String> holding() {
@@ -75,7 +91,7 @@ public record HoldOptions(Map<String, String> config) {
 
     private List<String> routers() {
         return transforms().stream()
-                .filter(prefix -> value(prefix + "type").endsWith("outboxrouter"))
+                .filter(prefix -> value(prefix + "type").matches("(io\\.outboxcdc\\.router\\.)?outboxrouter"))
                 .toList();
     }
 

@@ -31,7 +31,13 @@ final class KeptRows {
     /** Below Kafka's transaction timeout, so that the task fails with the cause. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(50).toNanos();
 
+    /** What the scripts assume until they are told otherwise. */
+    private static final int USUAL_LETTER_LIMIT = 1_000_000;
+
     private final StreamSettings settings;
+    private final HoldOptions options;
+    private int letterLimit;
+    private boolean limitPending;
     private final Map<String, List<String>> pendingByTable = new HashMap<>();
     private @Nullable Session session;
     private List<OutboxObjects> outboxes = List.of();
@@ -40,8 +46,9 @@ final class KeptRows {
     private boolean warned;
     private long triedNanos;
 
-    KeptRows(StreamSettings settings) {
+    KeptRows(StreamSettings settings, HoldOptions options) {
         this.settings = settings;
+        this.options = options;
     }
 
     /** If the row is the event's only whole copy, returns only once it is kept. */
@@ -70,7 +77,11 @@ final class KeptRows {
 
     void beforePoll() {
         commits = 0;
-        if (!pendingByTable.isEmpty() && (!failing || System.nanoTime() - triedNanos > RETRY_NANOS)) {
+        if (letterLimit == 0) {
+            letterLimit = options.letterLimit();
+            limitPending = letterLimit < USUAL_LETTER_LIMIT;
+        }
+        if ((limitPending || !pendingByTable.isEmpty()) && (!failing || System.nanoTime() - triedNanos > RETRY_NANOS)) {
             flush();
         } else if (session != null && System.nanoTime() - triedNanos > IDLE_NANOS) {
             close();
@@ -91,6 +102,13 @@ final class KeptRows {
             for (Map.Entry<String, List<String>> pending : pendingByTable.entrySet()) {
                 write(connected, pending.getKey(), pending.getValue());
             }
+            if (limitPending) {
+                for (OutboxObjects outbox : outboxes) {
+                    connected.ifAllowed(
+                            "SELECT " + outbox.related("letter_limit") + "(?::int)", row -> true, letterLimit);
+                }
+            }
+            limitPending = false;
             pendingByTable.clear();
             failing = false;
         } catch (SQLException e) {

@@ -33,7 +33,7 @@ public final class TaskGate extends EventGate {
     public void start(
             StreamSettings stream, Map<String, String> config, ContinuityGuard.Start start, boolean exactlyOnce) {
         if (keptRows.isEmpty()) {
-            keptRows = Optional.of(new KeptRows(stream));
+            keptRows = Optional.of(new KeptRows(stream, new HoldOptions(config)));
         }
         Optional<Settings> router = new HoldOptions(config).router();
         Optional<HoldPosition> sent = exactlyOnce ? Optional.empty() : holds.map(HoldingStream::position);
