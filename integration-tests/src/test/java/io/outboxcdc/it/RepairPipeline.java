@@ -197,7 +197,10 @@ final class RepairPipeline implements AutoCloseable {
         PrintWriter progress = new PrintWriter(text) {
             @Override
             public void flush() {
-                if (interruptAt.filter(step -> text.toString().contains("\n" + step)).isPresent() && !interrupted.getAndSet(true)) {
+                if (interruptAt
+                                .filter(step -> text.toString().contains("\n" + step))
+                                .isPresent()
+                        && !interrupted.getAndSet(true)) {
                     throw new CancellationException();
                 }
             }

@@ -11,7 +11,9 @@ import java.util.function.Consumer;
 /** Measures the worker's heap before and after many events have queued up after one dead letter, and how fast they are stored. */
 record HeldAggregate(Trial trial, ConnectRest connect, Consumer<String> progress) {
 
-    /** Counting competes with the worker. */
+    /** Counting the rows would compete with the worker. */
+    private static final String STORED = "SELECT coalesce(max(entry) - min(entry) + 1, 0) FROM outbox_held";
+
     private static final long COUNT_INTERVAL_MILLIS = 2000;
 
     Map<Figure, Double> measure(int events) throws SQLException, InterruptedException, IOException {
@@ -34,13 +36,14 @@ record HeldAggregate(Trial trial, ConnectRest connect, Consumer<String> progress
         long progressed = System.nanoTime();
         while (waiting < events && System.nanoTime() - progressed < Trial.STALL.toNanos()) {
             Thread.sleep(COUNT_INTERVAL_MILLIS);
-            long count = Long.parseLong(trial.database().text("SELECT count(*) FROM outbox_waiting"));
+            long count = Long.parseLong(trial.database().text(STORED));
             if (count > waiting) {
                 waiting = count;
                 progressed = System.nanoTime();
                 progress.accept("held: " + waiting + " of " + events + " events");
             }
         }
+        waiting = Long.parseLong(trial.database().text("SELECT count(*) FROM outbox_waiting"));
         if (waiting != events) {
             throw new StackException("outbox_waiting has " + waiting + " of " + events
                     + " events. Check the free disk space, and rerun with --work-folder to keep the logs.");
