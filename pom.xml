@@ -125,6 +125,7 @@
     <!-- The default test tier; the profiles ci and full widen it. CONTRIBUTING.md explains the tags. -->
     <it.groups/>
     <it.excluded.groups>benchmark | docker | faults | ((ci | full) &amp; !smoke)</it.excluded.groups>
+    <it.transaction.version>1</it.transaction.version>
     <postgres.versions>18</postgres.versions>
     <!-- Test JVMs are short-lived: the optimising compiler costs more than it returns. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
@@ -949,6 +950,7 @@
       </modules>
       <properties>
         <it.excluded.groups>benchmark | docker | (faults &amp; !also-faults)</it.excluded.groups>
+        <it.transaction.version>2</it.transaction.version>
         <postgres.versions>14,15,16,17,18</postgres.versions>
       </properties>
     </profile>
@@ -956,6 +958,7 @@
     <profile>
       <id>faults</id>
       <properties>
+        <it.transaction.version>2</it.transaction.version>
         <skipITs>true</skipITs>
       </properties>
     </profile>

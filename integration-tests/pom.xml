@@ -261,6 +261,7 @@
           <!-- Several classes at a time: most of a test's time is spent waiting for processes. -->
           <forkCount>${it.forks}</forkCount>
           <environmentVariables>
+            <LOCAL_BROKER_TRANSACTION_VERSION>${it.transaction.version}</LOCAL_BROKER_TRANSACTION_VERSION>
             <!-- No image more to pull than the tests are about; they remove their containers themselves. -->
             <TESTCONTAINERS_IMAGE_SUBSTITUTOR>io.outboxcdc.it.HelperImage</TESTCONTAINERS_IMAGE_SUBSTITUTOR>
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>

@@ -10,10 +10,11 @@ import kafka.tools.StorageTool;
 public final class BrokerMain {
 
     /**
-     * With version 2 (KIP-890) a producer's commit can overtake its records, and an exactly-once task then fails;
-     * {@code docs/concepts/design-choices.md#kafka-transactions} has the whole story. Kafka's own default is 2.
+     * Version 1 is safe with Debezium's own connector class too ({@code docs/concepts/design-choices.md#kafka-transactions}).
+     * The long test profiles select Kafka's default, 2.
      */
-    private static final String TRANSACTIONS = "transaction.version=1";
+    private static final String TRANSACTIONS =
+            "transaction.version=" + System.getenv().getOrDefault("LOCAL_BROKER_TRANSACTION_VERSION", "1");
 
     private BrokerMain() {}
 

@@ -1,12 +1,8 @@
 package io.outboxcdc.it.faults;
 
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.FeatureUpdate;
-import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,26 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ProcessFaultsIT extends PipelineTrials {
 
     private static final int ROUNDS = Integer.getInteger("faults.rounds", 20);
-
-    /** Runs with Kafka 4's default transaction version; the other trials keep the local broker's version 1. */
-    @Override
-    FaultStack start() {
-        FaultStack started = super.start();
-        try (Admin admin =
-                Admin.create(Map.of("bootstrap.servers", started.stack().bootstrapServers()))) {
-            FeatureUpdate two = new FeatureUpdate((short) 2, FeatureUpdate.UpgradeType.UPGRADE);
-            admin.updateFeatures(Map.of("transaction.version", two), new UpdateFeaturesOptions())
-                    .all()
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .join();
-            started.restartConnector();
-            return started;
-        } catch (RuntimeException e) {
-            started.close();
-            throw e;
-        }
-    }
 
     @Test
     @Tag("alone")
