@@ -29,7 +29,6 @@ import static org.awaitility.Awaitility.await;
 /** Combinations of repairs that need Kafka, each on a pipeline of its own. */
 @Tag("full")
 class CombinedRepairsIT extends OperatedPipeline {
-    /** This connector class records no letters. */
     private static final Map<String, String> STOCK = Map.of(
             "connector.class",
             "io.debezium.connector.postgresql.PostgresConnector",
@@ -44,6 +43,9 @@ class CombinedRepairsIT extends OperatedPipeline {
             Event letter = new Event(1, "a", 0, Defect.TOO_LARGE);
             own.execute("UPDATE outbox_upkeep SET large_row_bytes = 100");
             own.write(List.of(letter, new Event(2, "b", 0, Defect.NONE)));
+            own.awaitConfirmed(own.shards.get(0));
+            // As a failover or an earlier release leaves it.
+            own.execute("DELETE FROM outbox_kept_row");
 
             try (SlotMonitor monitor = scheduler.equals("monitor") ? monitor(folder) : null) {
                 awaitRows(own, monitor == null, List.of(letter.id.toString()));
@@ -58,6 +60,41 @@ class CombinedRepairsIT extends OperatedPipeline {
                         .untilAsserted(() -> assertThat(own.records()).containsEntry("a", List.of("1")));
                 awaitRows(own, monitor == null, List.of());
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"oversized", "unrecorded", "undecodable"})
+    void retentionInSqlAloneKeepsTheOnlyCopyUnderDebeziumsClass(String kind) throws Exception {
+        Map<String, String> settings = new HashMap<>(STOCK);
+        settings.putAll(Map.of("converters", "dropped", "dropped.type", "io.outboxcdc.router.DroppedTypeConverter"));
+        try (RepairPipeline own = new RepairPipeline(pipeline.stack(), kind, Layout.SHIPPED, settings)) {
+            Event letter = new Event(1, "a", 0, Defect.TOO_LARGE);
+            own.awaitConfirmed(own.shards.get(0));
+            if (kind.equals("undecodable")) {
+                own.execute("""
+                        ALTER PUBLICATION undecodable SET TABLE outbox;
+                        CREATE TYPE gone AS ENUM ('{}');
+                        ALTER TABLE outbox ALTER payload TYPE gone USING NULL;
+                        INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES (?, 'order', 'a', '{}');
+                        ALTER TABLE outbox ALTER payload TYPE jsonb USING payload::text::jsonb;
+                        DROP TYPE gone""", letter.id);
+            } else {
+                own.write(List.of(letter));
+            }
+            own.write(List.of(new Event(2, "b", 0, Defect.NONE)));
+            own.awaitConfirmed(own.shards.get(0));
+            if (kind.equals("unrecorded")) {
+                own.execute("DELETE FROM outbox_kept_row");
+            }
+
+            await().atMost(SOON).until(() -> {
+                own.execute("CALL outbox_maintain()");
+                return own.rowIds().size() < 2;
+            });
+
+            assertThat(own.rowIds()).containsExactly(letter.id.toString());
+            await().atMost(SOON).untilAsserted(() -> assertThat(own.records()).containsEntry("b", List.of("2")));
         }
     }
 

@@ -243,7 +243,6 @@ final class RepairPipeline implements AutoCloseable {
                 .with("outbox.partition_by", layout == Layout.PARTITIONED ? "day" : "none")
                 .applyTo(database);
         execute("ALTER TABLE outbox DROP CONSTRAINT outbox_event_legal");
-        execute("UPDATE outbox_upkeep SET large_row_bytes = 4000");
         if (layout != Layout.PARTITIONED) {
             execute(
                     "ALTER TABLE outbox_upkeep DROP CONSTRAINT outbox_upkeep_retention_check; UPDATE outbox_upkeep SET retention = '0'");

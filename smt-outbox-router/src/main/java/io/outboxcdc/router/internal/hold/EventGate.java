@@ -46,6 +46,7 @@ public class EventGate {
      * @param complete whether the letter has every column
      */
     public boolean recordLetter(ConnectRecord<?> record, Verdict.DeadLetter letter, boolean complete) {
+        StockTaskLink.keep(record, letter, complete);
         return true;
     }
 }

@@ -66,6 +66,10 @@ public record HoldOptions(Map<String, String> config) {
         return holding().map(this::settings);
     }
 
+    boolean hasRouter() {
+        return !routers().isEmpty();
+    }
+
     /** The size above which some router's dead letter omits columns. */
     int letterLimit() {
         return routers().stream()

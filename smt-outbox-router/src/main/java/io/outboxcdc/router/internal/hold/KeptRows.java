@@ -3,8 +3,11 @@ package io.outboxcdc.router.internal.hold;
 import io.outboxcdc.router.internal.continuity.Session;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
 import io.outboxcdc.router.internal.decode.OutboxEvent;
+import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.route.Verdict;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +45,8 @@ final class KeptRows {
     private @Nullable Session session;
     private List<OutboxObjects> outboxes = List.of();
     private int commits;
-    private boolean failing;
+    private boolean replicate;
+    private @Nullable SQLException failure;
     private boolean warned;
     private long triedNanos;
 
@@ -51,19 +55,49 @@ final class KeptRows {
         this.options = options;
     }
 
+    static boolean isOnlyCopy(Verdict.DeadLetter letter, boolean complete) {
+        return !complete || letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE;
+    }
+
     /** If the row is the event's only whole copy, returns only once it is kept. */
-    void keep(OutboxEvent event, boolean onlyCopy) {
+    void keep(Verdict.DeadLetter letter, boolean complete) {
+        OutboxEvent event = letter.event();
         if (event.isMessage()) {
             return;
         }
         pendingByTable
                 .computeIfAbsent(event.source().tableOrUnknown(), table -> new ArrayList<>())
                 .add(Aggregate.text(event.id()));
-        long start = System.nanoTime();
-        if (onlyCopy || (!failing && commits++ < COMMITS_PER_BATCH)) {
+        // Its size would not protect such a row after a failover, so the record must be as durable as the row.
+        replicate |= letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE;
+        if (isOnlyCopy(letter, complete)) {
+            flushOrFail();
+        } else if (failure == null && commits++ < COMMITS_PER_BATCH) {
             flush();
         }
-        while (onlyCopy && failing) {
+    }
+
+    /** Returns once retention knows the size above which letters omit columns. */
+    void reportLimit() {
+        readLimit();
+        if (limitPending) {
+            flush();
+        }
+        if (failure != null) {
+            // The cause makes Debezium reconnect.
+            throw new RetriableException("Cannot report the size limit of dead letters to retention.", failure);
+        }
+    }
+
+    private void readLimit() {
+        letterLimit = options.letterLimit();
+        limitPending = letterLimit < USUAL_LETTER_LIMIT;
+    }
+
+    private void flushOrFail() {
+        long start = System.nanoTime();
+        flush();
+        while (failure != null) {
             if (System.nanoTime() - start > PATIENCE_NANOS
                     || Thread.currentThread().isInterrupted()) {
                 throw new ConnectException(
@@ -78,10 +112,9 @@ final class KeptRows {
     void beforePoll() {
         commits = 0;
         if (letterLimit == 0) {
-            letterLimit = options.letterLimit();
-            limitPending = letterLimit < USUAL_LETTER_LIMIT;
+            readLimit();
         }
-        if ((limitPending || !pendingByTable.isEmpty()) && (!failing || System.nanoTime() - triedNanos > RETRY_NANOS)) {
+        if ((limitPending || !pendingByTable.isEmpty()) && (failure == null || System.nanoTime() - triedNanos > RETRY_NANOS)) {
             flush();
         } else if (session != null && System.nanoTime() - triedNanos > IDLE_NANOS) {
             close();
@@ -89,7 +122,7 @@ final class KeptRows {
     }
 
     void close() {
-        if (!failing && !pendingByTable.isEmpty()) {
+        if (failure == null && !pendingByTable.isEmpty()) {
             flush();
         }
         Utils.closeQuietly(session, "connection for kept rows");
@@ -99,6 +132,9 @@ final class KeptRows {
     private void flush() {
         try {
             Session connected = connected();
+            if (replicate) {
+                connected.one("SELECT set_config('synchronous_commit', NULL, false)", row -> true);
+            }
             for (Map.Entry<String, List<String>> pending : pendingByTable.entrySet()) {
                 write(connected, pending.getKey(), pending.getValue());
             }
@@ -108,11 +144,15 @@ final class KeptRows {
                             "SELECT " + outbox.related("letter_limit") + "(?::int)", row -> true, letterLimit);
                 }
             }
+            if (replicate) {
+                connected.one("SELECT set_config('synchronous_commit', 'local', false)", row -> true);
+            }
+            replicate = false;
             limitPending = false;
             pendingByTable.clear();
-            failing = false;
+            failure = null;
         } catch (SQLException e) {
-            failing = true;
+            failure = e;
             close();
         }
         triedNanos = System.nanoTime();

@@ -3,7 +3,6 @@ package io.outboxcdc.router.internal.hold;
 import io.outboxcdc.router.internal.config.Settings;
 import io.outboxcdc.router.internal.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
 import io.outboxcdc.router.internal.route.Verdict;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -81,8 +80,7 @@ public final class TaskGate extends EventGate {
         if (holds.isPresent() && !holds.get().hold(record, letter)) {
             return false;
         }
-        boolean onlyCopy = !complete || letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE;
-        keptRows.ifPresent(rows -> rows.keep(letter.event(), onlyCopy));
+        keptRows.ifPresent(rows -> rows.keep(letter, complete));
         return true;
     }
 }
