@@ -15,7 +15,7 @@ final class Idle {
         trial.receive(trial.backlog(), id -> {}, () -> {});
         double heap = LiveHeap.now(trial);
         // The compiler is still busy with the startup.
-        Thread.sleep(window.toMillis() / 2);
+        Thread.sleep(window.toMillis());
         Duration before = trial.cpu().orElseThrow();
         long start = System.nanoTime();
         Thread.sleep(window.toMillis());

@@ -114,7 +114,8 @@ final class KeptRows {
         if (letterLimit == 0) {
             readLimit();
         }
-        if ((limitPending || !pendingByTable.isEmpty()) && (failure == null || System.nanoTime() - triedNanos > RETRY_NANOS)) {
+        if ((limitPending || !pendingByTable.isEmpty())
+                && (failure == null || System.nanoTime() - triedNanos > RETRY_NANOS)) {
             flush();
         } else if (session != null && System.nanoTime() - triedNanos > IDLE_NANOS) {
             close();

@@ -52,7 +52,8 @@ public final class StockTaskLink implements SignalActionProvider {
         if (!KeptRows.isOnlyCopy(letter, complete)) {
             return;
         }
-        WeakReference<PostgresConnectorConfig> task = TASKS.get(new Source(source(record, "name"), source(record, "db")));
+        WeakReference<PostgresConnectorConfig> task =
+                TASKS.get(new Source(source(record, "name"), source(record, "db")));
         PostgresConnectorConfig config = task == null ? null : task.get();
         if (config != null) {
             write(config, rows -> rows.keep(letter, complete));

@@ -9,6 +9,7 @@ import org.postgresql.core.PGStream;
 import org.postgresql.core.VisibleBufferedInputStream;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.Socket;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,7 +24,14 @@ final class SocketWait implements DelayStrategy {
     /** Between waits, the reader sends heartbeats and notices a stop. */
     private static final int MAX_WAIT_MILLIS = 200;
 
-    private record Input(Connection connection, PGStream stream, VisibleBufferedInputStream buffer) {}
+    private record Input(Connection connection, PGStream stream, VisibleBufferedInputStream buffer, Field nextProbe) {
+
+        /** Debezium asks five times between waits, and the driver would answer each with a read that times out. */
+        void postponeProbes() throws IllegalAccessException {
+            stream.setMinStreamAvailableCheckDelay(MAX_WAIT_MILLIS);
+            nextProbe.setLong(stream, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()) + MAX_WAIT_MILLIS);
+        }
+    }
 
     private final JdbcConnection replication;
     private final DelayStrategy sleep;
@@ -52,9 +60,13 @@ final class SocketWait implements DelayStrategy {
         try {
             Input current = unsupported ? null : currentInput();
             // A GSS context is not safe for a concurrent read and write.
-            return current != null
-                    && !current.stream.isGssEncrypted()
-                    && await(current.stream.getSocket(), current.buffer);
+            if (current == null
+                    || current.stream.isGssEncrypted()
+                    || !await(current.stream.getSocket(), current.buffer)) {
+                return false;
+            }
+            current.postponeProbes();
+            return true;
         } catch (IOException | SQLException e) {
             return false;
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
@@ -92,6 +104,10 @@ final class SocketWait implements DelayStrategy {
     private static Input inputOf(Connection connection) throws SQLException, ReflectiveOperationException {
         PGStream stream = (PGStream)
                 PrivateFields.read(connection.unwrap(BaseConnection.class).getQueryExecutor(), "pgStream");
-        return new Input(connection, stream, (VisibleBufferedInputStream) PrivateFields.read(stream, "pgInput"));
+        return new Input(
+                connection,
+                stream,
+                (VisibleBufferedInputStream) PrivateFields.read(stream, "pgInput"),
+                PrivateFields.field(stream, "nextStreamAvailableCheckTime"));
     }
 }
