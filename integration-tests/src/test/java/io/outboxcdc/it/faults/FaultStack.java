@@ -64,6 +64,13 @@ final class FaultStack implements AutoCloseable {
         return start(profile, TestHome.options().withJvms(JvmProfile.THROUGHPUT), GivenDatabaseConsent.NONE);
     }
 
+    static FaultStack startForThroughput(PostgresAddress database, Profile profile) {
+        return start(
+                profile,
+                TestHome.options().withJvms(JvmProfile.THROUGHPUT).withGivenPostgres(database),
+                new GivenDatabaseConsent(true, false));
+    }
+
     /** On a server of the test, which gets the outbox. */
     static FaultStack startOn(PostgresAddress database, Profile profile) {
         return start(profile, TestHome.options().withGivenPostgres(database), new GivenDatabaseConsent(true, false));

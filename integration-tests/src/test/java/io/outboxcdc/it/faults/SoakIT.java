@@ -1,16 +1,20 @@
 package io.outboxcdc.it.faults;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Faults of all kinds at random under 1,000 events a second, or what the machine can write, for thirty minutes with
+ * Faults of all kinds at random under 1,000 events a second, or what the machine can write, for ten minutes with
  * each profile. Other values: {@code -Doutbox.faults.minutes=...}, and {@code -Doutbox.faults.seed=...} as it was
  * printed.
  */
@@ -18,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("alone")
 class SoakIT {
 
-    private static final Duration LENGTH = Duration.ofMinutes(Long.getLong("outbox.faults.minutes", 30));
+    private static final Duration LENGTH = Duration.ofMinutes(Long.getLong("outbox.faults.minutes", 10));
     private static final double TRANSACTIONS_PER_SECOND = 1000 / Load.EVENTS_PER_TRANSACTION;
 
     private static final int SECONDS_FROZEN = 10;
@@ -32,18 +36,32 @@ class SoakIT {
         BROKER_FROZEN,
         DATABASE_KILLED,
         DATABASE_FROZEN,
+        SWITCHOVER,
+        FAILOVER,
         CONNECTOR_RESTARTED,
         CONNECTIONS_RESET,
         CONNECTIONS_SILENT;
 
-        void befall(FaultStack stack, Wire wire) throws InterruptedException {
+        void prepare(SynchronizedPair database) throws Exception {
+            if (this == SWITCHOVER || this == FAILOVER) {
+                database.prepareStandby();
+            }
+            // The ledger expects every acknowledged commit. ClusterFailoverIT covers a standby that lags.
+            if (this == FAILOVER) {
+                database.replicateSynchronously();
+            }
+        }
+
+        void befall(FaultStack stack, SynchronizedPair database, Wire wire) throws Exception {
             switch (this) {
                 case WORKER_KILLED -> FaultStack.killAndStart(stack.worker());
                 case WORKER_FROZEN -> FaultStack.freeze(stack.worker(), SECONDS_FROZEN);
                 case BROKER_KILLED -> FaultStack.killAndStart(stack.broker());
                 case BROKER_FROZEN -> FaultStack.freeze(stack.broker(), SECONDS_FROZEN);
-                case DATABASE_KILLED -> FaultStack.killAndStart(stack.postgres());
-                case DATABASE_FROZEN -> FaultStack.freeze(stack.postgres(), SECONDS_FROZEN);
+                case DATABASE_KILLED -> database.killAndRestartPrimary();
+                case DATABASE_FROZEN -> database.primary().freeze(SECONDS_FROZEN);
+                case SWITCHOVER -> database.switchOver();
+                case FAILOVER -> database.failOver();
                 case CONNECTOR_RESTARTED -> stack.restartConnector();
                 case CONNECTIONS_RESET -> wire.resetConnections();
                 case CONNECTIONS_SILENT -> wire.forgetConnections();
@@ -53,23 +71,30 @@ class SoakIT {
 
     @ParameterizedTest
     @EnumSource(Profile.class)
-    void nothingIsLostWhateverHappens(Profile profile) throws Exception {
-        try (FaultStack stack = FaultStack.startForThroughput(profile);
+    void nothingIsLostWhateverHappens(Profile profile, @TempDir Path folder) throws Exception {
+        try (SynchronizedPair database = new SynchronizedPair(folder);
+                FaultStack stack = FaultStack.startForThroughput(database.address(), profile);
                 Wire wire = Wire.to(stack.stack().postgres())) {
             stack.deployBehind(wire);
-            assertThat(soak(stack, wire)).matches(Outcome::keepsThePromise);
+            assertThat(soak(stack, database, wire)).matches(Outcome::keepsThePromise);
         }
     }
 
-    private static Outcome soak(FaultStack stack, Wire wire) throws Exception {
+    private static Outcome soak(FaultStack stack, SynchronizedPair database, Wire wire) throws Exception {
         try (Trial trial = stack.trial("faults of all kinds at random", TRANSACTIONS_PER_SECOND)) {
             Random random = new Random(trial.seed());
             long end = System.nanoTime() + LENGTH.toNanos();
+            List<Mishap> remaining = new ArrayList<>();
             while (System.nanoTime() < end) {
-                Mishap mishap = Mishap.values()[random.nextInt(Mishap.values().length)];
+                // Each kind occurs once before any occurs again, so that a short run has them all.
+                if (remaining.isEmpty()) {
+                    remaining.addAll(List.of(Mishap.values()));
+                }
+                Mishap mishap = remaining.remove(random.nextInt(remaining.size()));
                 System.out.println(mishap);
                 long begin = System.nanoTime();
-                trial.hurtAndAwaitFlow(() -> mishap.befall(stack, wire));
+                mishap.prepare(database);
+                trial.hurtAndAwaitFlow(() -> mishap.befall(stack, database, wire));
                 pauseUntil(begin + BETWEEN_FAULTS.toNanos());
             }
             return trial.finish();

@@ -25,6 +25,8 @@ final class SynchronizedPair implements DatabaseCluster {
     /** The primary comes first. */
     private final Deque<TestServer> servers = new ArrayDeque<>();
 
+    private int created = 1;
+
     SynchronizedPair(Path folder) throws IOException {
         this.folder = folder;
         servers.add(TestServer.start(PostgresVersion.PG18, folder.resolve("db1")));
@@ -43,8 +45,9 @@ final class SynchronizedPair implements DatabaseCluster {
 
     void addStandby() throws Exception {
         reserveWal();
-        BaseBackup.take(servers.getFirst(), folder.resolve("db2"));
-        follow(folder.resolve("db2"));
+        Path data = folder.resolve("db" + ++created);
+        BaseBackup.take(servers.getFirst(), data);
+        follow(data);
     }
 
     @Override
@@ -89,6 +92,37 @@ final class SynchronizedPair implements DatabaseCluster {
         promote();
     }
 
+    /** From its return, the standby has everything that the primary has acknowledged or streamed to the connector. */
+    void replicateSynchronously() throws SQLException {
+        primary()
+                .run(
+                        "ALTER SYSTEM SET synchronized_standby_slots = 'standby'",
+                        "ALTER SYSTEM SET synchronous_standby_names = 'standby'",
+                        "SELECT pg_reload_conf()");
+        DatabaseCluster.awaitTrue(address(), "SELECT bool_or(sync_state = 'sync') FROM pg_stat_replication");
+        String now = primary().one("SELECT pg_current_wal_lsn()");
+        DatabaseCluster.awaitTrue(standby(), "SELECT pg_last_wal_replay_lsn() >= '" + now + "'");
+    }
+
+    TestServer primary() {
+        return servers.getFirst();
+    }
+
+    void killAndRestartPrimary() throws IOException, SQLException {
+        TestServer killed = servers.removeFirst();
+        killed.kill();
+        servers.addFirst(TestServer.start(PostgresVersion.PG18, killed.data()));
+        address.leadTo(primary().port());
+        if (servers.size() > 1) {
+            servers.getLast().run("ALTER SYSTEM SET " + primaryConnection(), "SELECT pg_reload_conf()");
+        }
+    }
+
+    private String primaryConnection() {
+        return "primary_conninfo = 'host=localhost port=%d user=postgres dbname=postgres application_name=standby'"
+                .formatted(primary().port());
+    }
+
     private void promote() throws SQLException {
         servers.removeFirst();
         servers.getFirst().run("SELECT pg_promote()");
@@ -101,11 +135,11 @@ final class SynchronizedPair implements DatabaseCluster {
 
     private void follow(Path data) throws IOException {
         BaseBackup.makeStandby(data, """
-                primary_conninfo = 'host=localhost port=%d user=postgres dbname=postgres application_name=standby'
+                %s
                 primary_slot_name = 'standby'
                 hot_standby_feedback = on
                 sync_replication_slots = off
-                """.formatted(servers.getFirst().port()));
+                """.formatted(primaryConnection()));
         servers.add(TestServer.start(PostgresVersion.PG18, data));
         DatabaseCluster.awaitTrue(
                 address(), "SELECT state = 'streaming' FROM pg_stat_replication WHERE application_name = 'standby'");

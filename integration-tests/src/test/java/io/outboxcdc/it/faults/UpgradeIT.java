@@ -5,6 +5,9 @@ import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.ScriptFolder;
 import io.outboxcdc.it.sql.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;
+import org.assertj.core.api.ThrowingConsumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,14 +47,40 @@ class UpgradeIT {
     @TempDir
     private Path folder;
 
+    @AutoClose
+    private @Nullable TestServer newServer;
+
     @ParameterizedTest
     @CsvSource({"PG14, EXACTLY_ONCE", "PG14, AT_LEAST_ONCE", "PG17, EXACTLY_ONCE", "PG17, AT_LEAST_ONCE"})
     void aNewMajorVersionTakesOverWithoutLossOrRepeats(PostgresVersion version, Profile profile) throws Exception {
+        upgrade("upgrade", version, profile, old -> dumpAndRestore(old, upgraded()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PG14, EXACTLY_ONCE", "PG17, AT_LEAST_ONCE"})
+    void pgUpgradeLosesAndDuplicatesNothing(PostgresVersion version, Profile profile) throws Exception {
+        PgUpgrade program = PgUpgrade.between(version, PostgresVersion.PG18);
+
+        upgrade("pg_upgrade", version, profile, old -> {
+            old.close();
+            await().atMost(SOON).until(() -> Files.notExists(old.data().resolve("postmaster.pid")));
+            program.run(old.data(), folder.resolve("new"));
+        });
+    }
+
+    private TestServer upgraded() throws IOException {
+        if (newServer == null) {
+            newServer = TestServer.start(PostgresVersion.PG18, folder.resolve("new"));
+        }
+        return newServer;
+    }
+
+    private void upgrade(String method, PostgresVersion version, Profile profile, ThrowingConsumer<TestServer> moveData)
+            throws Exception {
         try (TestServer old = TestServer.start(version, folder.resolve("old"));
-                TestServer upgraded = TestServer.start(PostgresVersion.PG18, folder.resolve("new"));
                 ServiceAddress address = ServiceAddress.leadingTo(old.port());
                 FaultStack stack = FaultStack.startOn(address.postgres(), profile);
-                Trial trial = stack.trial("upgrade from " + version + " to PG18")) {
+                Trial trial = stack.trial(method + " from " + version + " to PG18")) {
             trial.fault(() -> {
                 old.run(statements(READ_ONLY));
                 await().atMost(SOON)
@@ -65,7 +94,8 @@ class UpgradeIT {
                 stack.awaitNoReader();
                 old.run(statements(DROP_SLOT));
 
-                dumpAndRestore(old, upgraded);
+                moveData.accept(old);
+                TestServer upgraded = upgraded();
 
                 upgraded.run(statements(FORGET_SLOT));
                 apply(upgraded, "40_slot.sql", "50_grants.sql");

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.it.Shell;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.SharedMemory;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -15,6 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+
+import static java.util.stream.Collectors.joining;
 
 /** A PostgreSQL of any version whose data folder a test has in its hands: to copy it, and to start it again. */
 public final class TestServer implements AutoCloseable {
@@ -106,6 +109,15 @@ public final class TestServer implements AutoCloseable {
         processes.forEach(ProcessHandle::destroyForcibly);
         processes.forEach(process -> process.onExit().join());
         SharedMemory.free(data);
+    }
+
+    /** Suspends all of its processes for a while. */
+    public void freeze(int seconds) throws IOException, InterruptedException {
+        String pids = processes(data).stream()
+                .map(process -> Long.toString(process.pid()))
+                .collect(joining(" "));
+        // A backend may have ended since it was listed.
+        Shell.run("kill -STOP %1$s || true; sleep %2$d; kill -CONT %1$s || true".formatted(pids, seconds), Map.of());
     }
 
     /** The main process and all beneath it. */
