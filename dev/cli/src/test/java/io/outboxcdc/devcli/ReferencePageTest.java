@@ -93,6 +93,13 @@ class ReferencePageTest {
                 .toList();
         command.getHelpSectionMap()
                 .put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, help -> help.optionListExcludingGroups(own));
+        // Each subcommand has a section, which starts with the same description.
+        command.getHelpSectionMap()
+                .put(
+                        UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+                        help -> help.subcommands().keySet().stream()
+                                .map(names -> "  " + names + "\n")
+                                .collect(Collectors.joining()));
         page.append("\n## ")
                 .append(command.getCommandSpec().qualifiedName())
                 .append("\n\n```\n")
