@@ -125,6 +125,8 @@
     <!-- The default test tier; the profiles ci and full widen it. CONTRIBUTING.md explains the tags. -->
     <it.groups/>
     <it.excluded.groups>benchmark | docker | faults | ((ci | full) &amp; !smoke)</it.excluded.groups>
+    <!-- Only the profiles that build the example install the libraries. -->
+    <it.install.phase>none</it.install.phase>
     <it.transaction.version>1</it.transaction.version>
     <postgres.versions>18</postgres.versions>
     <!-- Test JVMs are short-lived: the optimising compiler costs more than it returns. -->
@@ -938,6 +940,7 @@
     <profile>
       <id>ci</id>
       <properties>
+        <it.install.phase>pre-integration-test</it.install.phase>
         <!-- .ci/run sets this to none when it has a Docker engine. -->
         <it.unavailable>docker</it.unavailable>
         <it.excluded.groups>benchmark | ${it.unavailable} | ((docker | faults | full) &amp; !ci &amp; !smoke)</it.excluded.groups>
@@ -949,6 +952,7 @@
         <module>dev/spring-boot3-tests</module>
       </modules>
       <properties>
+        <it.install.phase>pre-integration-test</it.install.phase>
         <it.excluded.groups>benchmark | docker | (faults &amp; !also-faults)</it.excluded.groups>
         <it.transaction.version>2</it.transaction.version>
         <postgres.versions>14,15,16,17,18</postgres.versions>
@@ -965,6 +969,7 @@
     <profile>
       <id>docker</id>
       <properties>
+        <it.install.phase>pre-integration-test</it.install.phase>
         <skipITs>true</skipITs>
       </properties>
       <build>

@@ -34,11 +34,12 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- Runtime scope makes the invoker plugin install it and its dependencies. -->
     <dependency>
       <groupId>io.outboxcdc</groupId>
       <artifactId>outbox-spring-boot-test</artifactId>
       <version>${project.version}</version>
-      <scope>test</scope>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -130,6 +131,20 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
+      <plugin>
+        <!-- The example resolves the libraries from the local repository, as after mvn install. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-invoker-plugin</artifactId>
+        <version>3.9.1</version>
+        <executions>
+          <execution>
+            <phase>${it.install.phase}</phase>
+            <goals>
+              <goal>install</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -151,31 +166,7 @@
             </exclusion>
           </exclusions>
         </dependency>
-        <!-- Runtime scope makes the invoker plugin install it and its dependencies. -->
-        <dependency>
-          <groupId>io.outboxcdc</groupId>
-          <artifactId>outbox-spring-boot-test</artifactId>
-          <version>${project.version}</version>
-          <scope>runtime</scope>
-        </dependency>
       </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <!-- The example resolves the libraries from the local repository, as after mvn install. -->
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-invoker-plugin</artifactId>
-            <version>3.9.1</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>install</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

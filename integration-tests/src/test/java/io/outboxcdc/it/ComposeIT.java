@@ -9,6 +9,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,6 +24,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -42,6 +44,7 @@ import static org.awaitility.Awaitility.await;
 class ComposeIT {
 
     private static final String PAGE = "docs/how-to/run-the-stack-in-containers.md";
+    private static final String BUILD = "mvn -Dquick -DskipTests package\n";
     private static final Duration RECOVERY = Duration.ofMinutes(3);
     private static final Pattern METRIC =
             Pattern.compile("\\b(outbox_slot|outbox_router|kafka_connect|debezium)_[a-z_]+");
@@ -55,9 +58,8 @@ class ComposeIT {
     static void startAsThePageShows() throws Exception {
         stack = new ComposeStack();
         try {
-            stack.run(shown("docker compose build"));
             Instant begin = Instant.now();
-            stack.run(shown("docker compose up -d connector prometheus"));
+            stack.run(shown("README.md", BUILD).substring(BUILD.length()));
             stack.run(shown("docker compose exec -T postgres psql"));
 
             String event = stack.run(shown("docker compose exec -T monitor outboxctl tail"));
@@ -84,6 +86,50 @@ class ComposeIT {
     void theCommandOfTheReadmeShowsEventsAndWhatBecameOfThem() throws Exception {
         assertThat(stack.run(shown("README.md", "docker compose run")))
                 .contains("outbox.event.order", "10 events: 0 lost, 0 duplicated, 0 out of order");
+    }
+
+    @Test
+    @Tag("ci")
+    void theSpringExampleConfirmsAnOrder(@TempDir Path copy) throws Exception {
+        Shell.run("""
+                cp -R examples/spring-boot-orders/{pom.xml,src} "$COPY"
+                cd "$COPY"
+                mvn -B -ntp -q -Dmaven.repo.local="$REPOSITORY" -Dmaven.test.skip package""", Map.of("COPY", copy.toString(), "REPOSITORY", System.getProperty("maven.repository")));
+
+        try (LoggedProcess example = LoggedProcess.start(
+                copy,
+                Map.of("POSTGRES_PORT", stack.port("POSTGRES"), "KAFKA_PORT", stack.port("KAFKA")),
+                LoggedProcess.JAVA,
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                "target/orders.jar",
+                "--spring.profiles.active=compose",
+                "--server.port=0")) {
+            String curl = "curl -fsS 127.0.0.1:"
+                    + example.awaitOutput("Tomcat started on port (\\d+) ").group(1);
+            stack.run(curl + "/orders -H 'Content-Type: application/json' -d '{\"item\":\"book\",\"quantity\":2}'");
+
+            example.awaitUntil(() -> stack.run(curl + "/orders").contains("CONFIRMED"));
+            assertThat(stack.run(curl + "/stock")).contains("{\"item\":\"book\",\"available\":8}");
+        }
+    }
+
+    @Test
+    void theRecoveryProfileRepairsADroppedSlot() throws Exception {
+        stack.run("docker compose stop connect");
+        eventually(
+                () -> stack.run(
+                        "docker compose exec -T postgres psql -U postgres shop -c \"SELECT pg_drop_replication_slot('outbox')\""));
+        UUID missed = new OutboxTable(stack.database()).insert(OutboxRow.of("missed"));
+
+        stack.run("docker compose start connect; docker compose --profile recovery up -d slot-recovery");
+
+        try (Topics topics = new Topics(stack.bootstrapServers())) {
+            topics.await("outbox.event.missed", missed, RECOVERY);
+            assertThat(topics.idsOf("outbox.event.missed")).containsExactly(missed);
+        } finally {
+            stack.run("docker compose stop slot-recovery");
+        }
     }
 
     /** Others pass the restarts below most times, and now and then leave a transaction open for which the worker waits for ever. */

@@ -25,7 +25,7 @@ final class ComposeStack implements AutoCloseable {
     private static final List<String> PUBLISHED =
             List.of("POSTGRES", "KAFKA", "CONNECT", "MONITOR", "PROMETHEUS", "ALERTMANAGER");
 
-    /** What the pages call by its present name, where only its former one is installed. */
+    /** Runs the standalone program where Docker lacks the plugin. */
     private static final String EITHER_COMPOSE = """
             docker() {
               if [ "$1" = compose ] && ! command docker compose version >/dev/null 2>&1; then
@@ -40,6 +40,7 @@ final class ComposeStack implements AutoCloseable {
     private final Map<String, String> variables = new HashMap<>(Map.of("COMPOSE_PROJECT_NAME", project));
 
     ComposeStack() {
+        variables.put("COMPOSE_FILE", "docker-compose.yml:integration-tests/images/without-grafana.yml");
         BUILT.forEach(part -> variables.put(part + "_IMAGE", project + "-" + part.toLowerCase(Locale.ROOT)));
         for (String part : PUBLISHED) {
             String port;
@@ -88,7 +89,7 @@ final class ComposeStack implements AutoCloseable {
 
     @Override
     public void close() throws IOException, InterruptedException {
-        run("docker compose --profile demo down -v --remove-orphans");
+        run("docker compose --profile demo --profile recovery down -v --remove-orphans");
         run("docker image rm -f $CONNECT_IMAGE $MONITOR_IMAGE");
         String label = " -q --filter label=com.docker.compose.project=" + project;
         assertThat(run("docker ps -a" + label + "; docker volume ls" + label + "; docker network ls" + label))
