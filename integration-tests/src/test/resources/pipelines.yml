@@ -73,18 +73,21 @@ renames:
     after: {type: ~RegexRouter, regex: (.*), replacement: prod.$1}
     events: prod.@.event.order
     letters: prod.@.dead-letter
+    warns: [DEAD_LETTERS_EXPIRE]
     probe: true
   - name: dated
     after: {type: ~TimestampRouter, topic.format: '${topic}-${timestamp}', timestamp.format: G}
     when: {type: ~predicates.TopicNameMatches, pattern: '@\..*'}
     events: '@.event.order-AD'
     letters: '@.dead-letter-AD'
+    settings: {topic.creation.deadletter.include: '@\.dead-letter-.*'}
     probe: true
   - name: funnel
     after: {type: ~RegexRouter, regex: '@\..*', replacement: '@.all'}
     refused: DEAD_LETTERS_AMONG_EVENTS
     events: '@.all'
     letters: '@.all'
+    tolerated: [DEAD_LETTERS_EXPIRE]
     healthy: {status: unknown, deadletters: undecided}
     faulty: {status: unknown, deadletters: undecided}
 
@@ -136,6 +139,7 @@ formats:
     when: {type: ~predicates.HasHeaderKey, name: outbox.error.reason}
     settings: {.route.topic.allow.list: order}
     letters: '@.rejects'
+    warns: [DEAD_LETTERS_EXPIRE]
 
 classes:
   - name: debezium

@@ -19,7 +19,7 @@ import java.util.UUID;
  *       {@code after} the router with its predicate {@code when}.
  *   <li>Use: the {@code table} or statement to {@code write} with, {@code flags} for the commands that read topics, and whether to {@code probe}.
  *   <li>Expectations: the topics of {@code events} and {@code letters}, the finding for which deployment is first {@code refused},
- *       {@code tolerated} warnings, the status of a {@code dropped} event, and unusual results while {@code healthy} or {@code faulty}.
+ *       what doctor {@code warns} of, {@code tolerated} warnings, the status of a {@code dropped} event, and unusual results while {@code healthy} or {@code faulty}.
  * </ul>
  */
 record PipelineCase(JsonNode fields) {

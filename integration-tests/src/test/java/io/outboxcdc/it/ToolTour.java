@@ -102,6 +102,9 @@ final class ToolTour implements Callable<SoftAssertions> {
                 .as(spec.name())
                 .filteredOn(this::isUnexpectedWarning)
                 .isEmpty();
+        for (String code : spec.list("warns")) {
+            softly.assertThat(doctor.json().findValuesAsText("code")).as(spec.name()).contains(code);
+        }
         expect(spec.expected(phase, "verify"), read("verify", "--json=-", "--grace=2s"));
         expect(spec.expected(phase, "find"), read("find", id.toString(), "--output=json", "--grace=2s"));
         expect(spec.expected(phase, "deadletters"), read("deadletters", "list", "--output=json"));
@@ -121,6 +124,7 @@ final class ToolTour implements Callable<SoftAssertions> {
         String code = finding.path("code").asText();
         return finding.path("severity").asText().equals("WARNING")
                 && !OF_THE_STACK.contains(code)
+                && !spec.list("warns").contains(code)
                 && !spec.list("tolerated").contains(code)
                 && !spec.text("refused", "").equals(code);
     }

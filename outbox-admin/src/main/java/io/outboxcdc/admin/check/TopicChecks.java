@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Settings of one topic, existing or still to be created, that can reject or lose the pipeline's records. */
 record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, Findings out) {
@@ -68,6 +69,13 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
                     out.object() + " is compacted: " + effect,
                     set("cleanup.policy=delete"));
         }
+        if (deadLetters && expires()) {
+            out.warn(
+                    "DEAD_LETTERS_EXPIRE",
+                    out.object() + " has limited retention: unresolved dead letters disappear, and cannot be redriven",
+                    set("retention.ms=-1,retention.bytes=-1")
+                            + (exists ? "" : " A group's include pattern must match the name after all transforms."));
+        }
         for (Router router : pipeline.routers()) {
             long needed = router.options().number("topic.partitions").orElse(0L);
             if (events && router.places("partition") && topic.partitions() > 0 && topic.partitions() < needed) {
@@ -91,6 +99,15 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
         if (exists && topic.settings().raw().isEmpty()) {
             out.info("NOT_CHECKED", "cannot read the settings of " + out.object(), "Grant DescribeConfigs on it.");
         }
+    }
+
+    /** A new topic inherits the broker's period, which has three units. The smallest one that is set applies. */
+    private boolean expires() {
+        long period = Stream.of("ms", "minutes", "hours")
+                .flatMap(unit -> topic.settings().number("retention." + unit).stream())
+                .findFirst()
+                .orElse(-1L);
+        return period >= 0 || topic.settings().number("retention.bytes").orElse(-1L) >= 0;
     }
 
     private void replication(int brokers, boolean disposable) {

@@ -65,6 +65,8 @@ class KafkaChecksTest {
         "outbox.dead-letter, max.message.bytes, 500000, TOPIC_MAX_MESSAGE_BYTES, ERROR",
         "__debezium-heartbeat.outbox, max.message.bytes, 100, TOPIC_MAX_MESSAGE_BYTES, ERROR",
         "outbox.dead-letter, cleanup.policy, 'compact,delete', TOPIC_COMPACTED, ERROR",
+        "outbox.dead-letter, retention.ms, 604800000, DEAD_LETTERS_EXPIRE, WARNING",
+        "outbox.dead-letter, retention.bytes, 1000000, DEAD_LETTERS_EXPIRE, WARNING",
         "outbox.event.order, cleanup.policy, compact, TOPIC_COMPACTED, WARNING",
         "outbox.event.order, message.timestamp.before.max.ms, 86400000, TOPIC_TIMESTAMP_LIMIT, ERROR",
         "outbox.event.order, message.timestamp.after.max.ms, 1000, TOPIC_TIMESTAMP_LIMIT, ERROR",
@@ -104,6 +106,18 @@ class KafkaChecksTest {
                 .containsOnly("TOPIC_MAX_MESSAGE_BYTES", "producer.override.batch.size");
         assertThat(findings("topic.creation.default.max.message.bytes=2000000")).isEmpty();
         assertThat(findings(".max.record.bytes=65436", "producer.override.batch.size=16384"))
+                .isEmpty();
+    }
+
+    @Test
+    void aRenamedDeadLetterTopicMissesItsCreationGroupAndExpires() {
+        broker.put("log.retention.hours", "168");
+
+        assertThat(findings()).isEmpty();
+        assertThat(findings(".dead.letter.topic=letters"))
+                .extracting(Finding::code, Finding::object)
+                .containsExactly(tuple("DEAD_LETTERS_EXPIRE", "new topic letters"));
+        assertThat(findings(".dead.letter.topic=letters", "topic.creation.deadletter.include=letters"))
                 .isEmpty();
     }
 
