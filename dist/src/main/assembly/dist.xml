@@ -44,6 +44,7 @@
         <include>CHANGELOG.md</include>
         <include>connector-configs/**</include>
         <include>docs/**</include>
+        <include>examples/node-billing/*.*</include>
         <include>sql/**</include>
         <include>monitoring/slot-monitor.properties</include>
         <include>monitoring/alertmanager/**</include>

@@ -193,7 +193,7 @@ public final class InitCommand implements Callable<Integer> {
                      \\password %6$s
                      \\password %7$s
                      GRANT %8$s TO your_application;
-                3. Set these variables on the Connect workers, or edit database.* in %1$s:
+                3. Set these variables on the Connect workers, or name others in %1$s:
                      %9$sDB_HOST, %9$sDB_PORT, %9$sDB_NAME, %9$sDB_PASSWORD
                 4. Deploy the connector:
                      outboxctl deploy %1$s --connect-url "$CONNECT_URL" --jdbc-url "$JDBC_URL"
