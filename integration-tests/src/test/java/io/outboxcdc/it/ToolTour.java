@@ -103,7 +103,9 @@ final class ToolTour implements Callable<SoftAssertions> {
                 .filteredOn(this::isUnexpectedWarning)
                 .isEmpty();
         for (String code : spec.list("warns")) {
-            softly.assertThat(doctor.json().findValuesAsText("code")).as(spec.name()).contains(code);
+            softly.assertThat(doctor.json().findValuesAsText("code"))
+                    .as(spec.name())
+                    .contains(code);
         }
         expect(spec.expected(phase, "verify"), read("verify", "--json=-", "--grace=2s"));
         expect(spec.expected(phase, "find"), read("find", id.toString(), "--output=json", "--grace=2s"));
