@@ -252,6 +252,25 @@
               </artifactItems>
             </configuration>
           </execution>
+          <execution>
+            <!-- Only for the long profiles: its binaries are known to exist only for Linux on x86. -->
+            <id>postgres-19</id>
+            <phase>${it.postgres19.phase}</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <stripVersion>true</stripVersion>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.zonky.test.postgres</groupId>
+                  <artifactId>embedded-postgres-binaries-${embedded-postgres.platform}</artifactId>
+                  <version>${postgres19.version}</version>
+                  <outputDirectory>${project.build.directory}/postgres/19</outputDirectory>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

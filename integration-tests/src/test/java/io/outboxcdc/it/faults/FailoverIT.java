@@ -40,7 +40,14 @@ class FailoverIT {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource({"PG17, EXACTLY_ONCE", "PG17, AT_LEAST_ONCE", "PG18, EXACTLY_ONCE", "PG18, AT_LEAST_ONCE"})
+    @CsvSource({
+        "PG17, EXACTLY_ONCE",
+        "PG17, AT_LEAST_ONCE",
+        "PG18, EXACTLY_ONCE",
+        "PG18, AT_LEAST_ONCE",
+        "PG19, EXACTLY_ONCE",
+        "PG19, AT_LEAST_ONCE"
+    })
     void aStandbyTakesOverUnderLoadAndNothingIsLost(PostgresVersion version, Profile profile) throws Exception {
         try (TestServer primary = TestServer.start(version, folder.resolve("primary"));
                 ServiceAddress address = ServiceAddress.leadingTo(primary.port());

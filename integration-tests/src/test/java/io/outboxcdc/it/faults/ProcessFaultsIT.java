@@ -3,7 +3,6 @@ package io.outboxcdc.it.faults;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Each part of the pipeline is killed, frozen, stopped and started again while events are written. */

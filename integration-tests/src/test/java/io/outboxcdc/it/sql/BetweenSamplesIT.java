@@ -15,7 +15,7 @@ import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -44,7 +44,7 @@ class BetweenSamplesIT {
     private Path folder;
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.outboxcdc.it.sql.PostgresVersion#available")
     void aStandbyWithoutAllWalOfTheReaderIsToldFromOneThatHasIt(PostgresVersion version) throws Exception {
         assertThat(afterPromotion(version, "behind", true))
                 .hasValueSatisfying(skipped -> assertThat(skipped.bytes()).isPositive());
@@ -53,7 +53,7 @@ class BetweenSamplesIT {
 
     /** The copy has no new timeline, and has written past the old end of the WAL before anybody looks. */
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.outboxcdc.it.sql.PostgresVersion#available")
     void aCopyOfTheDiskInTheServersPlaceIsToldFromARestart(PostgresVersion version) throws Exception {
         Path data = folder.resolve("data");
         Path copy = folder.resolve("copy");
@@ -87,7 +87,7 @@ class BetweenSamplesIT {
 
     /** A script that resets a connector drops the slot, and the connector makes it anew two seconds later. */
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.outboxcdc.it.sql.PostgresVersion#available")
     void aSlotThatWasReplacedLeavesAGap(PostgresVersion version) throws Exception {
         try (TestServer server = TestServer.start(version, folder.resolve("slot"))) {
             apply(server);

@@ -3,7 +3,7 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.it.DocumentedSql;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -17,7 +17,7 @@ class OlderEventTableIT {
     final Databases databases = new Databases();
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.outboxcdc.it.sql.PostgresVersion#available")
     void anEventThatTheOlderTableDiscardsIsNotPublished(PostgresVersion version) throws SQLException {
         List<String> blocks = DocumentedSql.of("how-to/migrate-from-a-polling-publisher.md");
         String olderTable = blocks.get(0);

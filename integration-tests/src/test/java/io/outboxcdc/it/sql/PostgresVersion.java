@@ -22,7 +22,8 @@ public enum PostgresVersion implements PgBinaryResolver {
     PG15(15),
     PG16(16),
     PG17(17),
-    PG18(18);
+    PG18(18),
+    PG19(19);
 
     private final int major;
 
@@ -30,10 +31,19 @@ public enum PostgresVersion implements PgBinaryResolver {
         this.major = major;
     }
 
-    /** Those of {@code -Dpostgres.versions=14,18}; by default the newest. */
+    /** Those of {@code -Dpostgres.versions=14,18}; by default that of the local stack. */
     static Stream<PostgresVersion> selected() {
         return Stream.of(System.getProperty("postgres.versions", "18").split(",", -1))
                 .map(major -> valueOf("PG" + major.strip()));
+    }
+
+    /** All that the build has copied, which includes 19 only in the long profiles. */
+    static Stream<PostgresVersion> available() {
+        return Stream.of(values()).filter(version -> version != PG19 || Files.isDirectory(version.binaries()));
+    }
+
+    private Path binaries() {
+        return Path.of(System.getProperty("postgres.binaries"), Integer.toString(major));
     }
 
     public boolean isAtLeast(int other) {
@@ -52,8 +62,7 @@ public enum PostgresVersion implements PgBinaryResolver {
     /** The only archive of the version's jar; it is for this platform, which the build has chosen. */
     @Override
     public InputStream getPgBinary(String system, String machineHardware) throws IOException {
-        Path folder = Path.of(System.getProperty("postgres.binaries"), Integer.toString(major));
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(folder, "*.jar");
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(binaries(), "*.jar");
                 JarFile jar = new JarFile(jars.iterator().next().toFile())) {
             JarEntry archive = jar.stream()
                     .filter(entry -> entry.getName().endsWith(".txz"))

@@ -133,7 +133,7 @@ class SlotReadingIT extends EachPostgresVersion {
         ServerFacts facts = read();
 
         SlotFacts slot = requireNonNull(facts.slots().get("outbox"));
-        assertThat(facts.majorVersion()).isBetween(14, 18);
+        assertThat("PG" + facts.majorVersion()).isEqualTo(version.name());
         assertThat(facts.settings().walLevel()).isEqualTo("logical");
         assertThat(facts.settings().maxSlotWalKeepBytes()).hasValue(16L * 1024 * 1024);
         assertThat(facts.settings().maxWalBytes()).isEqualTo(32L * 1024 * 1024);
