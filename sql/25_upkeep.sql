@@ -10,6 +10,7 @@
 --   outbox_kept_row        events with an unresolved dead letter, whose rows stay; outbox_keep_rows adds them
 --   outbox_large_row       expired rows that a dead letter could omit; they stay until Kafka was checked for one
 --   outbox_look_at_slots   marks slots that skipped events as having a replay pending
+--   outbox_look_at_columns keeps rows that predate a column's change, also until Kafka was checked
 --   outbox_keep_events     marks one slot in the same way, for gaps that the connector or the slot monitor detects
 --   outbox_slots_behind    explains why the slots have not confirmed a position; NULL if they have
 --   outbox_delete_old      deletes one batch of old rows from a plain outbox
@@ -50,6 +51,16 @@ CREATE TABLE IF NOT EXISTS public.outbox_retention_mark (
     pending_before   bigint,
     pending_lsn      pg_lsn
 );
+
+DO $columns$
+BEGIN
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_retention_mark'::regclass AND attname = 'column_types') THEN
+        ALTER TABLE public.outbox_retention_mark
+            ADD COLUMN column_types oid[], ADD COLUMN timeline text, -- as outbox_look_at_columns last saw them
+            ADD COLUMN altered_xid bigint, ADD COLUMN altered_at timestamptz, ADD COLUMN altered_lsn pg_lsn;
+    END IF;
+END
+$columns$;
 
 CREATE TABLE IF NOT EXISTS public.outbox_kept_row (
     event_id text        PRIMARY KEY,
@@ -92,7 +103,7 @@ COMMENT ON COLUMN public.outbox_upkeep.batch_rows IS 'How many rows of a plain o
 COMMENT ON COLUMN public.outbox_upkeep.audit_rows IS
     'How many records of dropped partitions, and of slot operations, are kept once they are older than the retention.';
 COMMENT ON COLUMN public.outbox_upkeep.large_row_bytes IS
-    'Rows that are larger as JSON stay until the dead-letter topic was checked. NULL: size keeps no row.';
+    'Rows that are larger as JSON stay until the dead-letter topic was checked. NULL: no row waits for that check.';
 COMMENT ON TABLE public.outbox_letter_scan IS 'How far dead letters were read into outbox_kept_row.';
 COMMENT ON TABLE public.outbox_kept_row IS 'Events with an unresolved dead letter. Retention keeps their rows.';
 COMMENT ON TABLE public.outbox_retention_mark IS
@@ -226,7 +237,7 @@ $query$;
 CREATE OR REPLACE FUNCTION public.outbox_kept_reason() RETURNS text
 LANGUAGE sql IMMUTABLE AS $reason$
     SELECT 'expired rows wait for dead letters to be resolved (outbox_kept_row), or are too large for a letter '
-        'and wait for outboxctl maintain with access to Connect and Kafka (outbox_large_row)'
+        'or predate a change to a column, and wait for outboxctl maintain with access to Connect and Kafka (outbox_large_row)'
 $reason$;
 
 -- Not every publisher records its letters, so a row that a letter could omit is presumed to have one. The slots must have
@@ -279,6 +290,62 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
         LEFT JOIN pg_replication_slots s ON s.slot_name = r.slot_name) AS registered
 $behind$;
 
+-- A letter can lack a column whose enum or domain was dropped. So rows that predate such a change are presumed to have letters,
+-- until the slots have confirmed them and Kafka was checked. One entry in outbox_large_row stands for all of them.
+CREATE OR REPLACE FUNCTION public.outbox_look_at_columns() RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $columns$
+DECLARE
+    entry constant text := 'altered columns';
+    source constant regclass := to_regclass('public.outbox');
+    my_xid constant bigint := pg_current_xact_id()::text::bigint;
+    seen public.outbox_retention_mark;
+    mark public.outbox_retention_mark;
+    changed_by bigint;
+    checked boolean;
+BEGIN
+    SELECT * INTO STRICT seen FROM public.outbox_retention_mark FOR UPDATE;
+    mark := seen;
+    mark.column_types := ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = source AND atttypid >= 16384 ORDER BY 1);
+    mark.timeline := coalesce(public.outbox_try_read('SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)'),
+        extract(epoch FROM pg_postmaster_start_time())::text);
+    IF NOT mark.column_types @> seen.column_types THEN
+        changed_by := pg_snapshot_xmax(pg_current_snapshot())::text::bigint;
+        mark.altered_at := clock_timestamp(); -- an UPDATE gives a row a new transaction id
+    ELSIF mark.timeline IS DISTINCT FROM seen.timeline AND (EXISTS (SELECT FROM public.outbox_slot)
+            OR EXISTS (SELECT FROM pg_replication_slots WHERE database = current_database())) THEN
+        -- After an upgrade or a failover, outbox_kept_row may be incomplete. The catalog says when a column was changed, but
+        -- not how. CREATE TABLE and our grants also write system columns. Our scripts change the named ones, which hold no content.
+        SELECT my_xid - min(age(xmin)) INTO changed_by FROM pg_attribute
+        WHERE attrelid = source AND attname NOT IN ('id', 'seq', 'published_at', 'attempts') AND age(xmin) > -1000000
+          AND xmin NOT IN (SELECT xmin FROM pg_attribute WHERE attrelid = source AND attnum < 0);
+    END IF;
+    -- A position that is ahead comes from another server.
+    IF changed_by IS NOT NULL OR mark.altered_lsn > pg_current_wal_insert_lsn() THEN
+        mark.altered_xid := CASE WHEN changed_by IS NULL THEN my_xid ELSE greatest(mark.altered_xid, changed_by) END;
+        mark.altered_lsn := pg_current_wal_insert_lsn();
+        DELETE FROM public.outbox_large_row WHERE event_id = entry;
+    ELSIF mark.altered_lsn IS NOT NULL AND public.outbox_slots_behind(mark.altered_lsn) IS NULL THEN
+        INSERT INTO public.outbox_large_row (event_id, row_xmin) VALUES (entry, '') ON CONFLICT DO NOTHING;
+        EXECUTE format('SELECT NOT EXISTS (SELECT FROM (%s) AS kept WHERE event_id = $1)', public.outbox_kept_query())
+        INTO checked USING entry;
+        IF checked THEN
+            SELECT NULL, NULL, NULL INTO mark.altered_xid, mark.altered_at, mark.altered_lsn;
+        END IF;
+    END IF;
+    UPDATE public.outbox_retention_mark SET column_types = mark.column_types, timeline = mark.timeline,
+        altered_xid = mark.altered_xid, altered_at = mark.altered_at, altered_lsn = mark.altered_lsn
+    WHERE mark IS DISTINCT FROM seen;
+END
+$columns$;
+
+-- The condition for those rows, on the alias "event". Valid in the current transaction.
+CREATE OR REPLACE FUNCTION public.outbox_altered_rows() RETURNS text
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $altered$
+    SELECT CASE WHEN altered_lsn IS NULL THEN 'false' ELSE format('(age(event.xmin) >= %s OR event.created_at <= %s)',
+        pg_current_xact_id()::text::bigint - altered_xid, quote_literal(to_json(coalesce(altered_at, '-infinity')) #>> '{}')) END
+    FROM public.outbox_retention_mark
+$altered$;
+
 -- A row does not say where in the WAL its transaction committed. So now and then a mark is set: every transaction below
 -- the oldest one that is running has ended, and its commit lies before the WAL insert position that is read after it.
 -- When all slots have confirmed that position, rows of transactions below the mark are safe to go.
@@ -291,7 +358,7 @@ DECLARE
     mark public.outbox_retention_mark;
     my_xid bigint;
     -- OFFSET keeps this an index lookup per row, however many ids are kept.
-    not_kept constant text := format('NOT EXISTS (SELECT FROM (%s) AS kept WHERE kept.event_id = event.id::text OFFSET 0)',
+    not_kept text := format('NOT EXISTS (SELECT FROM (%s) AS kept WHERE kept.event_id = event.id::text OFFSET 0)',
         public.outbox_kept_query());
     batch tid[];
     unconfirmed boolean;
@@ -309,6 +376,8 @@ BEGIN
     IF kept_because IS NOT NULL THEN
         RETURN;
     END IF;
+    PERFORM public.outbox_look_at_columns();
+    not_kept := format('NOT %s AND %s', public.outbox_altered_rows(), not_kept);
     SELECT * INTO STRICT settings FROM public.outbox_upkeep;
     SELECT * INTO STRICT mark FROM public.outbox_retention_mark FOR UPDATE;
     my_xid := pg_current_xact_id()::text::bigint;
@@ -316,7 +385,7 @@ BEGIN
     -- From another server, whose ids and positions mean nothing here.
     IF greatest(mark.confirmed_before, mark.pending_before) > my_xid
             OR mark.pending_lsn > pg_current_wal_insert_lsn() THEN
-        mark := ROW(true, NULL, NULL, NULL);
+        mark := NULL;
     END IF;
     IF mark.pending_lsn IS NOT NULL AND public.outbox_slots_behind(mark.pending_lsn) IS NULL THEN
         mark.confirmed_before := mark.pending_before;
@@ -351,6 +420,7 @@ $delete$;
 CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark', 'public.outbox_kept_row',
     'public.outbox_large_row', 'public.outbox_letter_scan'], ARRAY['public.outbox_keep_rows(text[])', 'public.outbox_letter_limit(int)',
     'public.outbox_kept_query()', 'public.outbox_kept_reason()', 'public.outbox_note_large_rows(regclass, tid[])',
+    'public.outbox_look_at_columns()', 'public.outbox_altered_rows()',
     'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
     'public.outbox_slots_behind(pg_lsn)', 'public.outbox_delete_old()', 'public.outbox_keep_events(name, pg_lsn, pg_lsn)']);
 
@@ -359,9 +429,12 @@ REVOKE ALL ON FUNCTION public.outbox_upkeep_begins(), public.outbox_look_at_slot
 GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO outbox_cdc, outbox_monitor;
 REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]), public.outbox_kept_query(), public.outbox_kept_reason(),
     public.outbox_note_large_rows(regclass, tid[]) FROM PUBLIC;
-REVOKE ALL ON FUNCTION public.outbox_letter_limit(int) FROM PUBLIC;
+REVOKE ALL ON FUNCTION public.outbox_letter_limit(int), public.outbox_look_at_columns(), public.outbox_altered_rows() FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION public.outbox_letter_limit(int) TO outbox_cdc;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;
 GRANT SELECT ON public.outbox_upkeep, public.outbox_kept_row TO outbox_monitor;
+
+-- Before 50_grants.sql, which overwrites the catalog's record of when some columns were changed.
+DO $$ BEGIN PERFORM public.outbox_look_at_columns(); END $$;
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

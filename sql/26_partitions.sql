@@ -202,6 +202,10 @@ DECLARE
         WHEN kept.event_id ~ ''^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'' THEN kept.event_id::uuid END)', public.outbox_kept_query());
     needed boolean;
 BEGIN
+    EXECUTE format('SELECT EXISTS (SELECT FROM %s AS event WHERE %s)', source, public.outbox_altered_rows()) INTO needed;
+    IF needed THEN
+        RETURN true;
+    END IF;
     PERFORM public.outbox_note_large_rows(source, NULL);
     EXECUTE format('SELECT count(*) > 0 FROM %s AS event WHERE %s', source, kept) INTO needed;
     -- A publication of all tables, or of a schema, would publish the copy.
@@ -235,6 +239,7 @@ DECLARE
 BEGIN
     PERFORM public.outbox_upkeep_begins();
     PERFORM public.outbox_look_at_slots();
+    PERFORM public.outbox_look_at_columns();
     -- From another server, whose positions mean nothing here.
     UPDATE public.outbox_partition SET sealed_lsn = pg_current_wal_insert_lsn()
     WHERE dropped_at IS NULL AND sealed_lsn > pg_current_wal_insert_lsn();

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -34,6 +35,12 @@ class CombinedRepairsIT extends OperatedPipeline {
             "io.debezium.connector.postgresql.PostgresConnector",
             "status.update.interval.ms",
             "500");
+    private static final String USE_ENUM =
+            "CREATE TYPE gone AS ENUM ('{}'); ALTER TABLE outbox ALTER payload TYPE gone USING NULL;";
+    private static final String WRITE_AND_DROP_ENUM = """
+            INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES (?, 'order', 'a', '{}');
+            ALTER TABLE outbox ALTER payload TYPE jsonb USING payload::text::jsonb;
+            DROP TYPE gone""";
 
     @ParameterizedTest
     @ValueSource(strings = {"command", "monitor"})
@@ -72,13 +79,8 @@ class CombinedRepairsIT extends OperatedPipeline {
             Event letter = new Event(1, "a", 0, Defect.TOO_LARGE);
             own.awaitConfirmed(own.shards.get(0));
             if (kind.equals("undecodable")) {
-                own.execute("""
-                        ALTER PUBLICATION undecodable SET TABLE outbox;
-                        CREATE TYPE gone AS ENUM ('{}');
-                        ALTER TABLE outbox ALTER payload TYPE gone USING NULL;
-                        INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES (?, 'order', 'a', '{}');
-                        ALTER TABLE outbox ALTER payload TYPE jsonb USING payload::text::jsonb;
-                        DROP TYPE gone""", letter.id);
+                own.execute(
+                        "ALTER PUBLICATION undecodable SET TABLE outbox;" + USE_ENUM + WRITE_AND_DROP_ENUM, letter.id);
             } else {
                 own.write(List.of(letter));
             }
@@ -95,6 +97,31 @@ class CombinedRepairsIT extends OperatedPipeline {
 
             assertThat(own.rowIds()).containsExactly(letter.id.toString());
             await().atMost(SOON).untilAsserted(() -> assertThat(own.records()).containsEntry("b", List.of("2")));
+        }
+    }
+
+    @Test
+    void anUndecodableLetterThatLostItsRecordSurvivesRetentionAndIsRedriven() throws Exception {
+        try (RepairPipeline own = new RepairPipeline(pipeline.stack(), "altered", Layout.SHIPPED, Map.of())) {
+            UUID letter = UUID.randomUUID();
+            own.awaitConfirmed(own.shards.get(0));
+            own.execute("ALTER PUBLICATION altered SET TABLE outbox;" + USE_ENUM);
+            own.execute("CALL outbox_maintain()");
+            own.execute(WRITE_AND_DROP_ENUM, letter);
+            own.write(List.of(new Event(2, "b", 0, Defect.NONE)));
+            own.awaitConfirmed(own.shards.get(0));
+            own.execute("DELETE FROM outbox_kept_row");
+
+            for (int run = 0; run < 3; run++) {
+                own.awaitConfirmed(own.shards.get(0));
+                own.execute("CALL outbox_maintain()");
+            }
+            assertThat(own.rowIds()).contains(letter.toString());
+
+            own.run("maintain").expect(0);
+            assertThat(own.rowIds()).containsExactly(letter.toString());
+            own.run("deadletters redrive --all").expect(0);
+            await().atMost(SOON).untilAsserted(() -> assertThat(own.records()).containsEntry("a", List.of("{}")));
         }
     }
 
