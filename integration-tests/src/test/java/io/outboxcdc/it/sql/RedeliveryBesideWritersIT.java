@@ -70,6 +70,21 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
     }
 
     @Test
+    void aReplayThatOutgrowsTheSlotsLimitNamesTheSettingAndLosesNothing() throws Exception {
+        database.apply();
+        skipped(1);
+        holdReplayOf(1);
+
+        CompletableFuture<SlotReplay.Result> replay = replayUntilHeld(Recovery.WRITE_PAUSE);
+        database.loseSlot();
+        database.run("SELECT pg_advisory_unlock_all()");
+
+        assertThatThrownBy(replay::get).hasMessageContaining("max_slot_wal_keep_size");
+        Recovery.recover(database, Instant.EPOCH);
+        assertThat(Recovery.sent(database)).containsExactly("key-1");
+    }
+
+    @Test
     void catchingUpWithWritersDoesNotScanTheTable() throws Exception {
         database.apply();
         database.run(

@@ -29,6 +29,10 @@ import java.util.stream.Stream;
  */
 public final class SlotReplay {
     private static final Duration CONTROL_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration DIAGNOSIS_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final String OVER_LIMIT =
+            "SELECT count(*) > 0 FROM pg_replication_slots WHERE slot_name = ? AND wal_status IN ('unreserved', 'lost')";
 
     /** The server takes a moment to notice that the stream has ended. */
     private static final String ADVANCE = """
@@ -139,6 +143,30 @@ public final class SlotReplay {
      */
     public Result perform(Instant since, String publication, DatabaseAddress address, Consumer<String> progress)
             throws SQLException {
+        try {
+            return replayAndAdvance(since, publication, address, progress);
+        } catch (SQLException e) {
+            throw explainLostSlot(e, address);
+        }
+    }
+
+    /** The server only closes the stream, and an unchanged rerun would end the same way. */
+    private SQLException explainLostSlot(SQLException failure, DatabaseAddress address) {
+        try (Connection control = RecoverySession.open(address, DIAGNOSIS_TIMEOUT)) {
+            if (Sql.isTrue(control, OVER_LIMIT, slot)) {
+                return new SQLException(
+                        "the WAL written during the replay exceeded max_slot_wal_keep_size. Make room on the WAL disk,"
+                                + " and raise that limit until the connector has caught up.",
+                        failure);
+            }
+        } catch (SQLException e) {
+            failure.addSuppressed(e);
+        }
+        return failure;
+    }
+
+    private Result replayAndAdvance(
+            Instant since, String publication, DatabaseAddress address, Consumer<String> progress) throws SQLException {
         Duration timeout = Duration.ofMillis(connection.getNetworkTimeout());
         try {
             RowOrigins.prepare(connection, outbox, progress);
