@@ -70,7 +70,7 @@ class ReferencePageTest {
         // A flag whose meaning differs between commands is common only in its most frequent meaning.
         Map<String, List<OptionSpec>> common = new TreeMap<>();
         uses.values().stream()
-                .filter(same -> same.size() >= 4)
+                .filter(same -> same.size() >= 3)
                 .forEach(same -> common.merge(
                         same.get(0).longestName(),
                         same,
