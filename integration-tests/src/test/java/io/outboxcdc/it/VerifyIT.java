@@ -203,6 +203,7 @@ class VerifyIT extends VerifiedPipeline {
         VerifyRun whole = verify();
 
         assertThat(whole.ids("unknown")).contains(id.toString());
+        assertThat(whole.process().output()).contains("fail-over.md#after-a-failover");
         VerifyRun nothing = verify("--aggregate-type", "cleaned");
         assertThat(nothing.exitCode())
                 .as("nothing was compared, which proves nothing")

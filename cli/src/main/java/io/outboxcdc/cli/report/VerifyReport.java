@@ -75,6 +75,11 @@ public final class VerifyReport implements FindingSink {
         out.printf(
                 Locale.ROOT, "%-24s %12s%n", "order checked by", result.order().text());
         result.notes().forEach(note -> out.println("note: " + TerminalText.line(note)));
+        if (abandoned.isEmpty() && result.tally().count(Kind.UNKNOWN) > 0) {
+            out.println(
+                    "Unknown events have no row. Either it was deleted, as by retention, or a failover or restore lost"
+                            + " its transaction: docs/how-to/fail-over.md#after-a-failover");
+        }
         out.println(
                 switch (result.verdict(atLeastOnce)) {
                     case CLEAN -> "Clean: every row compared is in Kafka as it should be.";
