@@ -29,7 +29,7 @@ class ConnectorUpgradeIT {
 
     private static final String PAGE = "docs/how-to/upgrade.md";
     private static final Duration SOON = Duration.ofMinutes(3);
-    private static final Pattern REFUSAL = Pattern.compile("(?m)^  \\[(\\S+)] ");
+    private static final Pattern UNKNOWN_SETTING = Pattern.compile("unknown setting ([\\w.]+)");
 
     /** Of the shipped files, which the earlier Debezium does not declare. */
     private static final List<String> NEW_SETTINGS = List.of("event.converting.failure.handling.mode");
@@ -65,28 +65,29 @@ class ConnectorUpgradeIT {
             worker.process().start();
             worker.rest().awaitRunning(OutboxPipeline.CONNECTOR, SOON);
             assertThat(version(software, worker)).isNotEqualTo(former);
-            assertThat(settingsRefusedBy(worker, stack, profile)).isEqualTo(unknownSettings);
+            assertThat(settingsUnknownTo(worker, stack, profile)).isEqualTo(unknownSettings);
         }
     }
 
-    /** By the page's command, which may fail for nothing else. */
-    private static List<String> settingsRefusedBy(StackWorker worker, FaultStack stack, Profile profile)
+    /** By the page's command, which must succeed: it only warns of a setting that the connector already has. */
+    private static List<String> settingsUnknownTo(StackWorker worker, FaultStack stack, Profile profile)
             throws Exception {
         String command = DocumentedBlocks.in(PAGE, "Plugin, Debezium and Kafka Connect", "sh")
                 .get(0)
                 .strip()
                 .replace(Profile.EXACTLY_ONCE.file(), profile.file());
         String output = Shell.run(
-                command + " || echo FAILED",
+                command,
                 Map.of(
                         "CONNECT_URL",
                         worker.url().toString(),
                         "JDBC_URL",
                         stack.stack().postgres().jdbcUrl()));
-        List<String> refused =
-                REFUSAL.matcher(output).results().map(found -> found.group(1)).toList();
-        assertThat(output.endsWith("FAILED\n")).as(output).isEqualTo(!refused.isEmpty());
-        return refused;
+        return UNKNOWN_SETTING
+                .matcher(output)
+                .results()
+                .map(found -> found.group(1))
+                .toList();
     }
 
     private static String version(Software software, StackWorker worker) {
