@@ -10,7 +10,7 @@
 --   outbox_kept_row        events with an unresolved dead letter, whose rows stay; outbox_keep_rows adds them
 --   outbox_large_row       expired rows that a dead letter could omit; they stay until Kafka was checked for one
 --   outbox_look_at_slots   marks slots that skipped events as having a replay pending
---   outbox_look_at_columns keeps rows that predate a column's change, also until Kafka was checked
+--   outbox_look_at_columns keeps rows that predate an upgrade or a column's change, also until Kafka was checked
 --   outbox_keep_events     marks one slot in the same way, for gaps that the connector or the slot monitor detects
 --   outbox_slots_behind    explains why the slots have not confirmed a position; NULL if they have
 --   outbox_delete_old      deletes one batch of old rows from a plain outbox
@@ -54,10 +54,14 @@ CREATE TABLE IF NOT EXISTS public.outbox_retention_mark (
 
 DO $columns$
 BEGIN
-    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_retention_mark'::regclass AND attname = 'column_types') THEN
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_retention_mark'::regclass AND attname = 'column_versions') THEN
         ALTER TABLE public.outbox_retention_mark
-            ADD COLUMN column_types oid[], ADD COLUMN timeline text, -- as outbox_look_at_columns last saw them
-            ADD COLUMN altered_xid bigint, ADD COLUMN altered_at timestamptz, ADD COLUMN altered_lsn pg_lsn;
+            -- What outbox_look_at_columns last saw. column_types is NULL in a row of an earlier release.
+            ADD IF NOT EXISTS column_types oid[], ADD column_versions text, ADD IF NOT EXISTS timeline text,
+            -- A position after the last change to any column, until the slots confirm it.
+            ADD columns_lsn pg_lsn,
+            -- The bounds of the rows that wait for a check of Kafka.
+            ADD IF NOT EXISTS altered_xid bigint, ADD IF NOT EXISTS altered_at timestamptz, ADD IF NOT EXISTS altered_lsn pg_lsn;
     END IF;
 END
 $columns$;
@@ -86,8 +90,8 @@ INSERT INTO public.outbox_upkeep (partition_by)
 SELECT lower(nullif(nullif(current_setting('outbox.partition_by', true), ''), 'none'))
 WHERE NOT EXISTS (SELECT FROM public.outbox_upkeep);
 
-INSERT INTO public.outbox_retention_mark (only_row)
-SELECT true WHERE NOT EXISTS (SELECT FROM public.outbox_retention_mark);
+INSERT INTO public.outbox_retention_mark (column_types)
+SELECT '{}' WHERE NOT EXISTS (SELECT FROM public.outbox_retention_mark);
 
 COMMENT ON TABLE public.outbox_upkeep IS 'Maintenance and retention settings, in a single row.';
 COMMENT ON COLUMN public.outbox_upkeep.partition_by IS 'day or hour; NULL: maintenance creates no partitions.';
@@ -237,7 +241,7 @@ $query$;
 CREATE OR REPLACE FUNCTION public.outbox_kept_reason() RETURNS text
 LANGUAGE sql IMMUTABLE AS $reason$
     SELECT 'expired rows wait for dead letters to be resolved (outbox_kept_row), or are too large for a letter '
-        'or predate a change to a column, and wait for outboxctl maintain with access to Connect and Kafka (outbox_large_row)'
+        'or predate an upgrade or a column change, and wait for outboxctl maintain with access to Connect and Kafka (outbox_large_row)'
 $reason$;
 
 -- Not every publisher records its letters, so a row that a letter could omit is presumed to have one. The slots must have
@@ -290,7 +294,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
         LEFT JOIN pg_replication_slots s ON s.slot_name = r.slot_name) AS registered
 $behind$;
 
--- A letter can lack a column whose enum or domain was dropped. So rows that predate such a change are presumed to have letters,
+-- A letter can lack a column whose enum or domain was dropped. So rows that may predate such a change are presumed to have letters,
 -- until the slots have confirmed them and Kafka was checked. One entry in outbox_large_row stands for all of them.
 CREATE OR REPLACE FUNCTION public.outbox_look_at_columns() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $columns$
@@ -300,7 +304,8 @@ DECLARE
     my_xid constant bigint := pg_current_xact_id()::text::bigint;
     seen public.outbox_retention_mark;
     mark public.outbox_retention_mark;
-    changed_by bigint;
+    suspect boolean;
+    newest timestamptz;
     checked boolean;
 BEGIN
     SELECT * INTO STRICT seen FROM public.outbox_retention_mark FOR UPDATE;
@@ -308,20 +313,32 @@ BEGIN
     mark.column_types := ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = source AND atttypid >= 16384 ORDER BY 1);
     mark.timeline := coalesce(public.outbox_try_read('SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)'),
         extract(epoch FROM pg_postmaster_start_time())::text);
-    IF NOT mark.column_types @> seen.column_types THEN
-        changed_by := pg_snapshot_xmax(pg_current_snapshot())::text::bigint;
-        mark.altered_at := clock_timestamp(); -- an UPDATE gives a row a new transaction id
-    ELSIF mark.timeline IS DISTINCT FROM seen.timeline AND (EXISTS (SELECT FROM public.outbox_slot)
-            OR EXISTS (SELECT FROM pg_replication_slots WHERE database = current_database())) THEN
-        -- After an upgrade or a failover, outbox_kept_row may be incomplete. The catalog says when a column was changed, but
-        -- not how. CREATE TABLE and our grants also write system columns. Our scripts change the named ones, which hold no content.
-        SELECT my_xid - min(age(xmin)) INTO changed_by FROM pg_attribute
-        WHERE attrelid = source AND attname NOT IN ('id', 'seq', 'published_at', 'attempts') AND age(xmin) > -1000000
-          AND xmin NOT IN (SELECT xmin FROM pg_attribute WHERE attrelid = source AND attnum < 0);
+    -- Shows that a column was changed, but not how: a type can come and go between two runs.
+    SELECT string_agg(xmin::text, ' ' ORDER BY attnum) INTO mark.column_versions FROM pg_attribute WHERE attrelid = source AND attnum > 0;
+    IF mark.column_versions IS DISTINCT FROM seen.column_versions THEN
+        mark.columns_lsn := pg_current_wal_insert_lsn();
+    ELSIF mark.columns_lsn IS NOT NULL AND mark.timeline = seen.timeline AND public.outbox_slots_behind(mark.columns_lsn) IS NULL THEN
+        mark.columns_lsn := NULL; -- a standby that has this also has the connector's earlier entries in outbox_kept_row
+    END IF;
+    suspect := CASE
+        -- Earlier releases recorded neither letters nor types.
+        WHEN seen.column_types IS NULL THEN true
+        WHEN seen.timeline IS NULL THEN EXISTS (SELECT FROM pg_replication_slots WHERE database = current_database())
+        WHEN mark.timeline <> seen.timeline AND mark.columns_lsn IS NOT NULL THEN true
+        ELSE NOT mark.column_types @> seen.column_types END;
+    IF suspect THEN
+        -- An UPDATE or a restore gives a row a new transaction id. The cap keeps one wrong date from stopping retention.
+        SELECT least(created_at, now() + interval '1 day') INTO newest FROM public.outbox ORDER BY created_at DESC LIMIT 1;
+        IF to_regclass('public.outbox_partition') IS NOT NULL THEN
+            SELECT greatest(newest, max(range_to)) INTO newest FROM public.outbox_partition
+            WHERE dropped_at IS NULL AND NOT EXISTS (SELECT FROM pg_inherits
+                WHERE inhrelid = to_regclass(format('public.%I', partition_name)) AND NOT inhdetachpending);
+        END IF;
     END IF;
     -- A position that is ahead comes from another server.
-    IF changed_by IS NOT NULL OR mark.altered_lsn > pg_current_wal_insert_lsn() THEN
-        mark.altered_xid := CASE WHEN changed_by IS NULL THEN my_xid ELSE greatest(mark.altered_xid, changed_by) END;
+    IF newest IS NOT NULL OR mark.altered_lsn > pg_current_wal_insert_lsn() THEN
+        mark.altered_xid := greatest(my_xid, pg_snapshot_xmax(pg_current_snapshot())::text::bigint - 1);
+        mark.altered_at := greatest(mark.altered_at, newest);
         mark.altered_lsn := pg_current_wal_insert_lsn();
         DELETE FROM public.outbox_large_row WHERE event_id = entry;
     ELSIF mark.altered_lsn IS NOT NULL AND public.outbox_slots_behind(mark.altered_lsn) IS NULL THEN
@@ -333,6 +350,7 @@ BEGIN
         END IF;
     END IF;
     UPDATE public.outbox_retention_mark SET column_types = mark.column_types, timeline = mark.timeline,
+        column_versions = mark.column_versions, columns_lsn = mark.columns_lsn,
         altered_xid = mark.altered_xid, altered_at = mark.altered_at, altered_lsn = mark.altered_lsn
     WHERE mark IS DISTINCT FROM seen;
 END
@@ -434,7 +452,7 @@ GRANT EXECUTE ON FUNCTION public.outbox_letter_limit(int) TO outbox_cdc;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;
 GRANT SELECT ON public.outbox_upkeep, public.outbox_kept_row TO outbox_monitor;
 
--- Before 50_grants.sql, which overwrites the catalog's record of when some columns were changed.
+-- Now rather than at the next maintenance, so that rows written after an upgrade do not wait.
 DO $$ BEGIN PERFORM public.outbox_look_at_columns(); END $$;
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -187,6 +187,7 @@ class ReleaseUpgradeIT {
                     .containsExactly("new");
         }
         assertEachEventArrivesOnce();
+        assertOneCheckOfKafkaReleasesEarlierRows();
     }
 
     @Test
@@ -259,6 +260,25 @@ class ReleaseUpgradeIT {
         applySql(TestHome.path());
 
         assertThat(outbox.text(SQL_OBJECTS).lines()).containsAll(releasedObjects);
+    }
+
+    private static void assertOneCheckOfKafkaReleasesEarlierRows() throws Exception {
+        String waiting = "SELECT count(altered_lsn) FROM outbox_retention_mark";
+        await().atMost(SOON)
+                .until(() -> outbox.text(waiting + " WHERE outbox_slots_behind(altered_lsn) IS NULL"), "1"::equals);
+
+        Outboxctl maintain = Outboxctl.startWith(
+                Map.of(
+                        "JDBC_URL",
+                        stack.postgres().jdbcUrl(),
+                        "KAFKA_BOOTSTRAP_SERVERS",
+                        stack.bootstrapServers(),
+                        "CONNECT_URL",
+                        stack.connectUrl().toString()),
+                "maintain");
+
+        assertThat(maintain.awaitExit(SOON)).as(maintain.everything()).isZero();
+        assertThat(outbox.text(waiting)).isEqualTo("0");
     }
 
     private static void assertEachEventArrivesOnce() throws SQLException {

@@ -105,7 +105,7 @@ public final class MaintainCommand implements Callable<Integer> {
         } catch (KafkaException | OperationException e) {
             command.commandLine()
                     .getErr()
-                    .println("warning: cannot read the dead letters, so large expired rows are kept. "
+                    .println("warning: cannot read the dead letters, so rows that may have one are kept. "
                             + (e instanceof KafkaException cause
                                     ? KafkaClients.failure(client, cause)
                                     : e.getMessage()));

@@ -5,7 +5,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -17,9 +16,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** A letter can lack a column whose type was dropped. Its row must stay even if nothing lists it in outbox_kept_row. */
 class AlteredColumnsIT extends EachPostgresVersion {
+    private static final String PUBLISH_ALL_COLUMNS = "ALTER PUBLICATION outbox SET TABLE outbox;";
     private static final String USE_DOMAIN =
-            "ALTER PUBLICATION outbox SET TABLE outbox; CREATE DOMAIN body AS jsonb; ALTER TABLE outbox ALTER payload TYPE body";
+            PUBLISH_ALL_COLUMNS + "CREATE DOMAIN body AS jsonb; ALTER TABLE outbox ALTER payload TYPE body";
     private static final String DROP_DOMAIN = "ALTER TABLE outbox ALTER payload TYPE jsonb; DROP DOMAIN body";
+    private static final String BACKFILL = "UPDATE outbox SET event_type = 'Backfilled'";
     private static final String CONFIRM =
             "SELECT FROM pg_logical_slot_get_binary_changes('outbox', NULL, NULL, 'proto_version', '1', 'publication_names', 'outbox')";
     private static final String MAINTAIN = "CALL outbox_maintain()";
@@ -33,7 +34,7 @@ class AlteredColumnsIT extends EachPostgresVersion {
         database.run(USE_DOMAIN, MAINTAIN);
         String table = partitionBy.equals("none") ? "outbox" : upkeep.pastPartition(30);
         database.run(Upkeep.insertFrom(30), DROP_DOMAIN, "SELECT outbox_drop_partitions()", CHECK_KAFKA);
-        database.run("UPDATE outbox SET event_type = 'Backfilled'");
+        database.run(BACKFILL);
 
         expire();
         database.run("UPDATE outbox_large_row SET checked_for = '{another_pipeline}'");
@@ -58,46 +59,72 @@ class AlteredColumnsIT extends EachPostgresVersion {
         assertThat(database.one(COUNT)).isEqualTo("0");
     }
 
+    /** Nothing in the database shows the change afterwards: backfills and grants overwrite the transaction ids. */
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void anUpgradeKeepsOnlyRowsThatPredateAChange(boolean altered) throws Exception {
+    @CsvSource({"none, payload, jsonb", "none, aggregate_id, text", "day, payload, jsonb"})
+    void anUpgradeKeepsEarlierRowsButNotLaterOnes(String partitionBy, String column, String type) throws Exception {
         try (FileSystem released = FileSystems.newFileSystem(Path.of("src/test/resources/released-sql.zip"))) {
-            database.install(SqlScripts.inFolder(released.getPath("sql")));
-            database.run(Upkeep.insertFrom(30));
-            database.install(SqlScripts.inFolder(released.getPath("sql")));
+            SqlScripts scripts = SqlScripts.inFolder(released.getPath("sql")).with("outbox.partition_by", partitionBy);
+            database.install(scripts);
+            database.run(USE_DOMAIN.replace("payload", column).replace("jsonb", type));
+            write(partitionBy, 30);
+            database.run(DROP_DOMAIN.replace("payload", column).replace("jsonb", type), BACKFILL);
+            database.install(scripts);
         }
-        if (altered) {
-            database.run(USE_DOMAIN, DROP_DOMAIN);
-        }
-        database.run(Upkeep.insertFrom(30));
-        database.apply();
+        // Detaches the partition. The slot has not confirmed it yet.
+        database.run(MAINTAIN);
+        Upkeep upkeep = Upkeep.of(database, partitionBy);
+        String table = partitionBy.equals("none") ? "outbox" : "outbox_past_30";
+        database.run(BACKFILL);
+        write(partitionBy, 20);
 
         expire();
+        assertThat(database.query("SELECT event_type FROM " + table)).containsExactly("Backfilled");
+        assertThat(upkeep.exists("outbox_past_20")).isFalse();
 
-        assertThat(database.one(COUNT))
-                .as(database.one("SELECT kept_because FROM outbox_delete_old()"))
-                .isEqualTo(altered ? "1" : "0");
+        database.run(CHECK_KAFKA, MAINTAIN);
+        assertThat(database.one(COUNT)).isEqualTo("0");
+        assertThat(upkeep.exists("outbox_past_30")).isFalse();
     }
 
-    /** No maintenance ran while the type existed, so only the catalog shows the change. */
-    @Test
-    void aPromotionKeepsOnlyRowsThatPredateAChange(@TempDir Path folder) throws Exception {
+    /** No maintenance runs while the type exists. After delivery, the standby has whatever the connector recorded. */
+    @ParameterizedTest
+    @CsvSource({"unseen, 1", "seen, 1", "delivered, 0"})
+    void aPromotionKeepsRowsUnlessTheLastChangeWasDelivered(String change, String kept, @TempDir Path folder)
+            throws Exception {
         Path data = folder.resolve("data");
         try (TestServer primary = TestServer.start(version, data);
                 Connection connection = primary.connect()) {
             SqlScripts.inFolder(TestDatabase.SCRIPTS).applyTo(connection);
-            primary.run(USE_DOMAIN, Upkeep.insertFrom(30), DROP_DOMAIN, Upkeep.insertFrom(30), MAINTAIN);
+            primary.run(
+                    PUBLISH_ALL_COLUMNS, "UPDATE outbox_upkeep SET retention = '60 days'", MAINTAIN, CONFIRM, MAINTAIN);
+            primary.run(USE_DOMAIN, Upkeep.insertFrom(30), DROP_DOMAIN, BACKFILL);
+            if (!change.equals("unseen")) {
+                primary.run(MAINTAIN, MAINTAIN);
+            }
+            if (change.equals("delivered")) {
+                primary.run(CONFIRM, MAINTAIN);
+            }
         }
         BaseBackup.makeStandby(data, "");
         try (TestServer standby = TestServer.start(version, data)) {
-            standby.run("SELECT pg_promote()");
+            standby.run("SELECT pg_promote()", "UPDATE outbox_upkeep SET retention = '7 days'");
 
-            standby.run(MAINTAIN, CONFIRM, MAINTAIN, CONFIRM, MAINTAIN);
-            assertThat(standby.one(COUNT)).isEqualTo("1");
+            standby.run(CONFIRM, MAINTAIN, Upkeep.insertFrom(20), CONFIRM, MAINTAIN, CONFIRM, MAINTAIN);
+            assertThat(standby.one(COUNT))
+                    .as(standby.one("SELECT kept_because FROM outbox_delete_old()"))
+                    .isEqualTo(kept);
 
             standby.run(CHECK_KAFKA, MAINTAIN);
             assertThat(standby.one(COUNT)).isEqualTo("0");
         }
+    }
+
+    private void write(String partitionBy, int daysAgo) throws SQLException {
+        if (!partitionBy.equals("none")) {
+            new Upkeep(database).pastPartition(daysAgo);
+        }
+        database.run(Upkeep.insertFrom(daysAgo));
     }
 
     private void expire() throws SQLException {

@@ -30,7 +30,7 @@ final class Upkeep {
 
     private final TestDatabase database;
 
-    private Upkeep(TestDatabase database) {
+    Upkeep(TestDatabase database) {
         this.database = database;
     }
 

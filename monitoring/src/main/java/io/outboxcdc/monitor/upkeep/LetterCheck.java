@@ -60,7 +60,7 @@ record LetterCheck(Configuration configuration) {
         } catch (ConnectRestException | KafkaException e) {
             // Maintenance continues, because writers need its partitions.
             LOG.warn(
-                    "Cannot read the dead letters of connector {}, so large expired rows are kept: {}",
+                    "Cannot read the dead letters of connector {}, so rows that may have one are kept: {}",
                     connector,
                     e.getClass().getSimpleName());
         }

@@ -59,11 +59,15 @@ public record KeptRows(Connection connection, TableId outbox) {
 
     /**
      * Keeps the rows of the letters that have arrived since the last call, in case their publisher did not. If that provably covers
-     * all letters of the connector, it also releases the rows that were kept only for their size.
+     * all letters of the connector, it also releases the rows that were kept only because they might have one.
      */
     public void update(Map<?, ?> client, Collection<String> topics, Optional<Pipeline> connector) throws SQLException {
         if (!Sql.exists(connection, Sql.related(outbox, "letter_scan"), "next_offset")) {
             return;
+        }
+        if (Sql.exists(connection, Sql.related(outbox, "retention_mark"), "column_versions")) {
+            // A check counts only for entries that precede it.
+            Sql.execute(connection, "SELECT " + related("look_at_columns") + "()");
         }
         String start = Sql.text(connection, "SELECT clock_timestamp()::text");
         try (TopicScanner kafka = new TopicScanner(client);
