@@ -185,6 +185,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     @Override
     public void performCommit() {
         confirmer.ifPresent(SlotConfirmer::finish);
+        continuity.recordPosition();
     }
 
     private Map<String, ?> committedOffset() {

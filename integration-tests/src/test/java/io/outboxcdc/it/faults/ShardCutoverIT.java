@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,9 +49,21 @@ class ShardCutoverIT extends PipelineTrials {
             trial.hurt(() -> connect().resume("outbox"));
 
             assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
-            stop("outbox");
-            await().atMost(SOON).ignoreExceptions().untilAsserted(() -> migrate("reshard_2_retire"));
+            retireAsSoonAsTheSlotIsFree();
         }
+    }
+
+    /** The trigger delays the record of the last position, which must still precede the slot's release. */
+    private void retireAsSoonAsTheSlotIsFree() throws Exception {
+        stack.execute("""
+                CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(1); RETURN NULL; END';
+                CREATE TRIGGER slow BEFORE UPDATE OF delivered_lsn ON outbox_slot EXECUTE FUNCTION slow()""");
+        CompletableFuture<Void> stopped =
+                CompletableFuture.runAsync(() -> connect().stop("outbox"));
+        awaitFree("outbox");
+        migrate("reshard_2_retire");
+        stopped.join();
+        stack.execute("DROP FUNCTION slow CASCADE");
     }
 
     private void mergeAfterAdvancingTheFormerSlots() throws Exception {
@@ -98,6 +111,10 @@ class ShardCutoverIT extends PipelineTrials {
 
     private void stop(String name) {
         connect().stop(name);
+        awaitFree(name);
+    }
+
+    private void awaitFree(String name) {
         await().atMost(SOON)
                 .until(() -> stack.text("SELECT active FROM pg_replication_slots WHERE slot_name = '" + name + "'")
                         .equals("f"));

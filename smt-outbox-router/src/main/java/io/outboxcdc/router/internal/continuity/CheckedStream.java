@@ -27,6 +27,7 @@ final class CheckedStream {
     private final Map<String, Object> labels;
     private volatile long start;
     private volatile long confirmed;
+    private volatile long attempted;
     private volatile boolean verified;
 
     /** {@code start} is 0 if Debezium is about to create the slot. */
@@ -96,15 +97,18 @@ final class CheckedStream {
         return SourceOffset.startingAt(Map.of(), confirmed, 0);
     }
 
-    void close() {
-        if (confirmed <= start
+    /** Tries each position once, because a stopping task has little time. */
+    void recordPosition() {
+        long position = confirmed;
+        if (position <= Math.max(start, attempted)
                 || server.registration().isEmpty()
                 || server.startedAt().isEmpty()) {
             return;
         }
+        attempted = position;
         try (Session session = Session.impatient(settings)) {
             if (new ServerReader(session).startedAt().equals(server.startedAt())) {
-                registry.recordDelivered(session, settings.slot(), confirmed);
+                registry.recordDelivered(session, settings.slot(), position);
             }
         } catch (SQLException e) {
             LOG.info(

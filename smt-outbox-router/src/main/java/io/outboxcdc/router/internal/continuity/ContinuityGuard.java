@@ -154,9 +154,14 @@ public final class ContinuityGuard {
                 .orElse(Map.of());
     }
 
+    /** Call it before the slot is released: an inactive slot that is past its recorded position looks advanced. */
+    public void recordPosition() {
+        stream.ifPresent(CheckedStream::recordPosition);
+    }
+
     /** To be called once Debezium has stopped streaming. */
     public void stop() {
-        stream.ifPresent(CheckedStream::close);
+        recordPosition();
         stream = Optional.empty();
     }
 
