@@ -106,9 +106,16 @@
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-          <excludes>
-            <exclude>**/example/*</exclude>
-          </excludes>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- Here, because -Dit.test overrides Failsafe's excludes. -->
+          <testExcludes>
+            <testExclude>**/example/*</testExclude>
+          </testExcludes>
         </configuration>
       </plugin>
     </plugins>
