@@ -54,7 +54,7 @@ class ReferencePagesTest {
 
                 Generated; do not edit. Set `transforms.<alias>.type` to `io.outboxcdc.router.OutboxRouter` and each option as
                 `transforms.<alias>.<option>`. Options of Debezium's router keep their names. The task reports all invalid options
-                when it starts. Connect's validation endpoint reports them earlier, except for unknown names.
+                when it starts. Connect's validation endpoint reports them earlier, except for unknown names. Options are strings unless stated.
                 """);
         for (RouterOption.Group group : RouterOption.Group.values()) {
             page.append("\n## ").append(group.title).append('\n');
@@ -69,8 +69,10 @@ class ReferencePagesTest {
         Object value = option.kind.defaultValue();
         String accepted = option.kind.check().toString();
         return "\n### `" + option.key + "`\n\n" + option.doc + "\n\n"
-                + "- Type: " + typeOf(option) + "\n"
-                + (accepted.isEmpty() ? "" : "- Accepted: " + accepted + "\n")
+                + (typeOf(option).equals("string") ? "" : "- Type: " + typeOf(option) + "\n")
+                + (accepted.isEmpty() || accepted.equals("the name of a column")
+                        ? ""
+                        : "- Accepted: " + accepted + "\n")
                 + "- Default: " + (value == null ? "(not set)" : "`" + value + "`") + "\n"
                 + "- Importance: " + option.importance.name().toLowerCase(Locale.ROOT) + "\n";
     }
