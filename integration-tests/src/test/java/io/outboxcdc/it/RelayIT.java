@@ -340,13 +340,18 @@ class RelayIT {
 
     @Test
     void publishedEventsAreRemovedWhenTheirRetentionIsOverAndOthersAreNot() throws Exception {
+        // Unresolved letters of other tests would stay too.
+        outbox.execute("DELETE FROM outbox_kept_row");
+        UUID letter = outbox.insertUnchecked(OutboxRow.of("No Topic"));
         UUID event = outbox.insert(OutboxRow.of("retained"));
         stack.relay("cleaning", Map.of("retention.ms", "0", "cleanup.interval.ms", "100", "cleanup.batch.rows", "1"));
 
         topics.await("outbox.event.retained", event, SOON);
-        await().atMost(SOON)
-                .untilAsserted(() ->
-                        assertThat(stack.number("SELECT count(*) FROM outbox")).isZero());
+        await().atMost(SOON).until(() -> stack.number("SELECT count(*) FROM outbox WHERE published_at IS NULL") == 0);
+        await().during(Duration.ofSeconds(1))
+                .atMost(SOON)
+                .untilAsserted(() -> assertThat(outbox.text("SELECT string_agg(id::text, ' ') FROM outbox"))
+                        .isEqualTo(letter.toString()));
     }
 
     @Test
