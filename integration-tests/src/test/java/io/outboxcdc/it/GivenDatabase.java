@@ -1,9 +1,11 @@
 package io.outboxcdc.it;
 
+import io.outboxcdc.it.sql.EmbeddedServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 
 import java.io.IOException;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -13,9 +15,9 @@ import java.util.Map;
 /** A PostgreSQL that belongs to somebody else: started by the test, not by the stack. */
 final class GivenDatabase implements AutoCloseable {
 
-    private final EmbeddedPostgres postgres;
+    private final EmbeddedServer postgres;
 
-    private GivenDatabase(EmbeddedPostgres postgres) {
+    private GivenDatabase(EmbeddedServer postgres) {
         this.postgres = postgres;
     }
 
@@ -23,7 +25,7 @@ final class GivenDatabase implements AutoCloseable {
         EmbeddedPostgres.Builder builder =
                 EmbeddedPostgres.builder().setPort(ReservedPorts.next()).setPGStartupWait(Duration.ofMinutes(3));
         settings.forEach(builder::setServerConfig);
-        return new GivenDatabase(builder.start());
+        return new GivenDatabase(EmbeddedServer.start(builder));
     }
 
     String jdbcUrl() {
@@ -31,18 +33,18 @@ final class GivenDatabase implements AutoCloseable {
     }
 
     String jdbcUrl(String user) {
-        return postgres.getJdbcUrl(user, "postgres");
+        return postgres.jdbcUrl(user, "postgres");
     }
 
     void execute(String sql) throws SQLException {
-        try (Connection connection = postgres.getPostgresDatabase().getConnection();
+        try (Connection connection = DriverManager.getConnection(jdbcUrl());
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }
 
     long count(String query) throws SQLException {
-        try (Connection connection = postgres.getPostgresDatabase().getConnection();
+        try (Connection connection = DriverManager.getConnection(jdbcUrl());
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
             row.next();

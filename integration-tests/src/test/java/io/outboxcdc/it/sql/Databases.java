@@ -69,17 +69,17 @@ final class Databases implements BeforeEachCallback, AfterEachCallback {
         open.clear();
     }
 
-    private static EmbeddedPostgres start(PostgresVersion version, Map<String, String> settings) {
+    private static EmbeddedServer start(PostgresVersion version, Map<String, String> settings) {
         EmbeddedPostgres.Builder builder = version.server();
         settings.forEach(builder::setServerConfig);
         try {
-            return builder.start();
+            return EmbeddedServer.start(builder);
         } catch (IOException e) {
             throw new UncheckedIOException("PostgreSQL " + version + " does not start with " + settings, e);
         }
     }
 
-    private record Server(EmbeddedPostgres postgres, List<TestDatabase> databases) implements AutoCloseable {
+    private record Server(EmbeddedServer postgres, List<TestDatabase> databases) implements AutoCloseable {
         /** The first one that is not among those in use. */
         TestDatabase database(List<TestDatabase> inUse) throws SQLException {
             int index = (int) databases.stream().filter(inUse::contains).count();

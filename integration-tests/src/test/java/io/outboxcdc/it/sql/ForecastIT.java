@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.monitor.config.ConfigurationReader;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,7 +80,7 @@ class ForecastIT {
         List<Prediction> predictions = new ArrayList<>();
         try (SmallWalVolume volume = SmallWalVolume.in(folder);
                 Load load = new Load()) {
-            try (EmbeddedPostgres server = volume.start(Map.of("wal_level", "logical"))) {
+            try (EmbeddedServer server = volume.start(Map.of("wal_level", "logical"))) {
                 TestDatabase database = prepare(server);
                 try (SlotMonitor monitor = watch(
                         folder, database, volume, "sample.interval=600ms", "alert.OutboxDiskFullInMinutes.for=1s")) {
@@ -118,7 +117,7 @@ class ForecastIT {
         // The server checks what slots hold at its checkpoints; a large max_wal_size alone would fill this disk.
         try (SmallWalVolume volume = SmallWalVolume.in(folder);
                 Load load = new Load();
-                EmbeddedPostgres server =
+                EmbeddedServer server =
                         volume.start(Map.of("wal_level", "logical", "max_wal_size", "32MB", "min_wal_size", "8MB"))) {
             TestDatabase database = prepare(server);
             load.start(database);
@@ -142,7 +141,7 @@ class ForecastIT {
     }
 
     /** An outbox with its slot. */
-    private static TestDatabase prepare(EmbeddedPostgres server) throws SQLException {
+    private static TestDatabase prepare(EmbeddedServer server) throws SQLException {
         TestDatabase database = TestDatabase.create(server, "shop");
         database.apply();
         database.run("CREATE TABLE noise (filler text)");

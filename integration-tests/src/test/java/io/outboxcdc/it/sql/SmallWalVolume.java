@@ -53,11 +53,11 @@ public final class SmallWalVolume implements AutoCloseable {
     }
 
     /** A server of version 17 that has its WAL here. */
-    EmbeddedPostgres start(Map<String, String> settings) throws IOException {
+    EmbeddedServer start(Map<String, String> settings) throws IOException {
         EmbeddedPostgres.Builder builder = PostgresVersion.PG17.server();
         initdb().forEach(builder::setLocaleConfig);
         settings.forEach(builder::setServerConfig);
-        return builder.start();
+        return EmbeddedServer.start(builder);
     }
 
     /** The line of the monitor's configuration that tells of the volume. */

@@ -3,7 +3,6 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.sql.AppliedScript;
 import io.outboxcdc.stack.sql.OutboxSql;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import org.awaitility.Awaitility;
 import org.postgresql.PGConnection;
 import org.postgresql.replication.fluent.logical.ChainedLogicalStreamBuilder;
@@ -29,24 +28,24 @@ final class TestDatabase {
 
     private static final String ADMIN = "postgres";
 
-    private final EmbeddedPostgres server;
+    private final EmbeddedServer server;
 
     private final String name;
 
     private final Connection admin;
 
-    private TestDatabase(EmbeddedPostgres server, String name, Connection admin) {
+    private TestDatabase(EmbeddedServer server, String name, Connection admin) {
         this.server = server;
         this.name = name;
         this.admin = admin;
     }
 
-    static TestDatabase create(EmbeddedPostgres server, String name) throws SQLException {
-        try (Connection connection = DriverManager.getConnection(server.getJdbcUrl(ADMIN, ADMIN));
+    static TestDatabase create(EmbeddedServer server, String name) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(server.jdbcUrl(ADMIN, ADMIN));
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE " + name);
         }
-        return new TestDatabase(server, name, DriverManager.getConnection(server.getJdbcUrl(ADMIN, name)));
+        return new TestDatabase(server, name, DriverManager.getConnection(server.jdbcUrl(ADMIN, name)));
     }
 
     String name() {
@@ -54,11 +53,11 @@ final class TestDatabase {
     }
 
     int port() {
-        return server.getPort();
+        return server.port();
     }
 
     String url(String user) {
-        return server.getJdbcUrl(user, name);
+        return server.jdbcUrl(user, name);
     }
 
     /** In auto-commit mode; roles need no password here. */

@@ -30,10 +30,10 @@ public final class TestServer implements AutoCloseable {
             // In the data folder: after a SIGKILL nothing stays in /dev/shm.
             "dynamic_shared_memory_type", "mmap");
 
-    private final EmbeddedPostgres server;
+    private final EmbeddedServer server;
     private final Path data;
 
-    private TestServer(EmbeddedPostgres server, Path data) {
+    private TestServer(EmbeddedServer server, Path data) {
         this.server = server;
         this.data = data;
     }
@@ -58,11 +58,11 @@ public final class TestServer implements AutoCloseable {
         all.putAll(settings);
         all.forEach(builder::setServerConfig);
         initdb.forEach(builder::setLocaleConfig);
-        return new TestServer(builder.start(), data);
+        return new TestServer(EmbeddedServer.start(builder), data);
     }
 
     public int port() {
-        return server.getPort();
+        return server.port();
     }
 
     /** As superuser. */
