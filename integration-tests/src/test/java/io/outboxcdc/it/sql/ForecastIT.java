@@ -42,7 +42,10 @@ import static org.awaitility.Awaitility.await;
 class ForecastIT {
 
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(5);
-    private static final long ROUND_MILLIS = 250;
+    private static final long ROUND_MILLIS = 125;
+
+    /** The disk fills in steps: rounds of the load, and WAL segments. */
+    private static final double RESOLUTION_SECONDS = 0.25;
 
     /** A round that begins so much later than it should: the machine had halted, and no forecast knows of that. */
     private static final long HALT_MILLIS = 300;
@@ -57,7 +60,7 @@ class ForecastIT {
     @TempDir
     private Path folder;
 
-    private record Prediction(long atMillis, long heldBytes, double etaSeconds, Set<String> alerts) {}
+    private record Prediction(long atMillis, String state, long heldBytes, double etaSeconds, Set<String> alerts) {}
 
     @Test
     void fromHalfFullOnThePredictedTimeIsWithinAFifthOfTheTrueOneAndSomebodyKnows() throws Exception {
@@ -80,7 +83,8 @@ class ForecastIT {
         List<Prediction> predictions = new ArrayList<>();
         try (SmallWalVolume volume = SmallWalVolume.in(folder);
                 Load load = new Load()) {
-            try (EmbeddedServer server = volume.start(Map.of("wal_level", "logical"))) {
+            // With synchronous commits, the round that fills the disk is the one that is refused.
+            try (EmbeddedServer server = volume.start(Map.of("wal_level", "logical", "synchronous_commit", "on"))) {
                 TestDatabase database = prepare(server);
                 try (SlotMonitor monitor = watch(
                         folder, database, volume, "sample.interval=600ms", "alert.OutboxDiskFullInMinutes.for=1s")) {
@@ -96,13 +100,14 @@ class ForecastIT {
             }
             long full = load.endOr(predictions.get(predictions.size() - 1).atMillis());
             List<Prediction> judged = predictions.stream()
+                    // Once the server is down, the monitor repeats its last forecast under this state.
+                    .filter(one -> !one.state().equals("UNKNOWN"))
                     .filter(one -> one.heldBytes() >= SmallWalVolume.BYTES / 2 && one.atMillis() < full)
                     .filter(one -> load.hasKeptItsPace(one.atMillis() - WINDOW_MILLIS, one.atMillis()))
                     .toList();
             assertThat(judged).allSatisfy(one -> {
                 double left = (full - one.atMillis()) / 1000.0;
-                // The load comes in rounds, and which of them is refused is known no better.
-                assertThat(one.etaSeconds()).isCloseTo(left, within(Math.max(left * 0.2, ROUND_MILLIS / 1000.0)));
+                assertThat(one.etaSeconds()).isCloseTo(left, within(Math.max(left * 0.2, RESOLUTION_SECONDS)));
                 assertThat(one.alerts()).contains("OutboxDiskFullInMinutes");
             });
             return judged.stream()
@@ -172,6 +177,7 @@ class ForecastIT {
         JsonNode slot = detail.path("slots").path(0);
         return new Prediction(
                 detail.path("time").asLong(),
+                slot.path("state").asText(),
                 slot.path("retained_bytes").asLong(),
                 slot.path("eta_seconds").asDouble(Double.POSITIVE_INFINITY),
                 alerts);
@@ -208,7 +214,7 @@ class ForecastIT {
                 }
             }
             try {
-                database.run("INSERT INTO noise SELECT repeat(md5(n::text), 30) FROM generate_series(1, 2000) n");
+                database.run("INSERT INTO noise SELECT repeat(md5(n::text), 30) FROM generate_series(1, 1000) n");
                 rounds.incrementAndGet();
             } catch (SQLException e) {
                 refusedAt.compareAndSet(0, System.currentTimeMillis());
