@@ -49,6 +49,7 @@ spec:
     key.converter: io.outboxcdc.router.OutboxConverter
     value.converter: io.outboxcdc.router.OutboxConverter
     header.converter: org.apache.kafka.connect.storage.StringConverter
+    producer.override.interceptor.classes: ""
     producer.override.compression.type: lz4
     producer.override.linger.ms: 0
     producer.override.batch.size: 262144

@@ -55,6 +55,13 @@ class StrimziResourcesTest {
         check(FOLDER.resolve("connectors/" + json.getFileName().toString().replace(".json", ".yml")), json, resource);
     }
 
+    @ParameterizedTest
+    @MethodSource("connectors")
+    void aConnectorTurnsOffTheInterceptorsOfItsWorker(Path json) throws IOException {
+        assertThat(Resources.YAML.readTree(json.toFile()).findValuesAsText("producer.override.interceptor.classes"))
+                .containsExactly("");
+    }
+
     @Test
     void theExportersRulesAreThoseOfOtherWorkers() throws IOException {
         Path rules = Resources.HOME.resolve("monitoring/jmx-exporter/connect-worker.yml");
@@ -133,7 +140,9 @@ class StrimziResourcesTest {
             Files.writeString(file, expected);
         }
         assertThat(file)
-                .as("write it anew: docs/how-to/run-on-kubernetes.md says how")
+                .as(
+                        "Regenerate it: mvn test -pl integration-tests -am -Dtest=StrimziResourcesTest -DargLine=-Dstrimzi.write=true"
+                                + " -Dsurefire.failIfNoSpecifiedTests=false")
                 .content()
                 .isEqualTo(expected);
     }

@@ -76,7 +76,7 @@ class ConnectorSettingsTest {
         Matcher row = ROW.matcher(section(section));
         Map<String, String> rows = new TreeMap<>();
         while (row.find()) {
-            assertThat(rows.put(row.group(1), row.group(2)))
+            assertThat(rows.put(row.group(1), row.group(2).replaceFirst("^\"\"$", "")))
                     .as("a second row for %s", row.group(1))
                     .isNull();
         }
