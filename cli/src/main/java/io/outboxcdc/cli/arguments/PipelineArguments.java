@@ -81,6 +81,16 @@ public final class PipelineArguments {
         }
     }
 
+    /** The name of the connector in Connect; empty if a file replaces it. */
+    public Optional<String> connectorName() {
+        return file == null ? Optional.of(Objects.requireNonNullElse(connector, DEFAULT_CONNECTOR)) : Optional.empty();
+    }
+
+    /** Whether the arguments name no other pipeline than the shipped one. */
+    public boolean isDefault() {
+        return connectorName().equals(Optional.of(DEFAULT_CONNECTOR));
+    }
+
     /** What the offsets of the connector and its shards report; empty if Connect is not given or does not answer. */
     public List<Divergence> divergences() {
         if (file != null || !connect.isGiven()) {

@@ -18,6 +18,7 @@ import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.sql.TableName;
 import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Spec;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -46,6 +48,7 @@ public final class MaintainCommand implements Callable<Integer> {
     private static final String UNDEFINED_TABLE = "42P01";
     private static final String UNDEFINED_SCHEMA = "3F000";
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
+    private static final String LETTERS_UNREAD = "cannot read the dead letters, so rows that may have one are kept. ";
 
     /** An outbox of the relay has none of the upkeep's functions. */
     private static final Set<String> NOT_THERE = Set.of(UNDEFINED_FUNCTION, UNDEFINED_TABLE);
@@ -62,35 +65,79 @@ public final class MaintainCommand implements Callable<Integer> {
     @Option(
             names = "--table",
             paramLabel = "TABLE",
-            description = "The outbox as schema.table, quoted as in SQL (default: public.outbox).")
-    private String tableText = "public.outbox";
+            description =
+                    "The outbox as schema.table, quoted as in SQL (default: all tables of the connector, or public.outbox).")
+    private @Nullable String tableText;
 
     @Spec
     private CommandSpec command = CommandSpec.create();
 
     @Override
     public Integer call() throws InterruptedException {
-        PrintWriter out = command.commandLine().getOut();
-        TableName table = table();
+        Optional<TableId> named = Optional.ofNullable(tableText).map(this::table);
         DatabaseAddress address = database.address();
         try (Connection connection = address.connect()) {
-            if (kafka.areGiven()) {
-                readLetters(connection, new TableId(table.schema(), table.table()));
+            MaintainedTables tables = new MaintainedTables(connection, pipeline, this::warn);
+            Optional<Pipeline> connector;
+            try {
+                connector = named.isEmpty() || kafka.areGiven() ? pipeline.read() : Optional.empty();
+            } catch (OperationException e) {
+                List<TableId> outboxes = named.isPresent()
+                        ? List.of(named.get())
+                        : tables.withoutConnect(String.valueOf(e.getMessage()));
+                if (kafka.areGiven()) {
+                    warn(LETTERS_UNREAD + e.getMessage());
+                }
+                return maintain(connection, outboxes, Optional.empty(), false);
             }
-            round(connection, address, table).forEach(out::println);
+            return maintain(
+                    connection,
+                    named.isPresent() ? List.of(named.get()) : tables.of(connector),
+                    connector,
+                    kafka.areGiven());
         } catch (SQLException e) {
-            throw new CommandFailure(
-                    "maintenance of " + table + " in " + address + " failed: " + SqlErrors.firstLine(e) + remedy(e), e);
+            throw new CommandFailure(failure(named.map(TableId::toString).orElse("the outbox"), e), e);
+        }
+    }
+
+    /** A table that fails does not keep the others from getting their partitions. */
+    private int maintain(
+            Connection connection, List<TableId> outboxes, Optional<Pipeline> connector, boolean readsLetters)
+            throws InterruptedException {
+        PrintWriter out = command.commandLine().getOut();
+        List<String> failures = new ArrayList<>();
+        for (TableId outbox : outboxes) {
+            TableName table = new TableName(outbox.schema(), outbox.name());
+            String prefix = outboxes.size() > 1 ? table + ": " : "";
+            try {
+                if (readsLetters) {
+                    readLetters(connection, outbox, connector);
+                }
+                round(connection, database.address(), table).forEach(step -> out.println(prefix + step));
+            } catch (SQLException e) {
+                failures.add(failure(table.toString(), e));
+            }
         }
         out.flush();
+        if (!failures.isEmpty()) {
+            throw new CommandFailure(String.join("\n", failures));
+        }
         return 0;
     }
 
+    private String failure(String table, SQLException cause) {
+        return "maintenance of " + table + " in " + database.address() + " failed: " + SqlErrors.firstLine(cause)
+                + remedy(cause);
+    }
+
+    private void warn(String message) {
+        command.commandLine().getErr().println("warning: " + message);
+    }
+
     /** An outage must not stop maintenance, because writers need its partitions. */
-    private void readLetters(Connection connection, TableId outbox) throws SQLException {
+    private void readLetters(Connection connection, TableId outbox, Optional<Pipeline> connector) throws SQLException {
         Properties client = kafka.client();
         try {
-            Optional<Pipeline> connector = pipeline.read();
             Optional<KeptRows> kept = KeptRows.of(connection, outbox, connector);
             if (kept.isPresent()) {
                 kept.get()
@@ -103,18 +150,15 @@ public final class MaintainCommand implements Callable<Integer> {
                                 connector);
             }
         } catch (KafkaException | OperationException e) {
-            command.commandLine()
-                    .getErr()
-                    .println("warning: cannot read the dead letters, so rows that may have one are kept. "
-                            + (e instanceof KafkaException cause
-                                    ? KafkaClients.failure(client, cause)
-                                    : e.getMessage()));
+            warn(LETTERS_UNREAD
+                    + (e instanceof KafkaException cause ? KafkaClients.failure(client, cause) : e.getMessage()));
         }
     }
 
-    private TableName table() {
+    private TableId table(String text) {
         try {
-            return TableName.parse(tableText);
+            TableName name = TableName.parse(text);
+            return new TableId(name.schema(), name.table());
         } catch (IllegalArgumentException e) {
             throw UsageError.of(command, "--table: " + e.getMessage());
         }

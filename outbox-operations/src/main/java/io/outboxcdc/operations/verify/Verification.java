@@ -2,12 +2,14 @@ package io.outboxcdc.operations.verify;
 
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.state.Divergence;
+import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Position;
 import io.outboxcdc.client.ledger.Settlement;
 import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.verify.OutboxDatabase.RowsRead;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -17,6 +19,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -142,6 +145,9 @@ public final class Verification {
         if (options.eventId().isPresent()
                 && (tally.count(Kind.LOST) > 0 || (rows.rows() == 0 && tally.count(Kind.UNKNOWN) == 0))) {
             notes.add("Searched the visible topics that match " + topics.searched() + ".");
+            if (rows.rows() == 0) {
+                unsearched(topics).ifPresent(notes::add);
+            }
         }
         // An event of one table looks like the redrive of another table's dead letter with the same id.
         boolean ambiguous = rows.idsMayClash() && tally.sentAgain() > 0;
@@ -156,6 +162,19 @@ public final class Verification {
                 unread.isNothing() && rows.absentTypes().isEmpty() && !ordersNothing(tally) && !ambiguous,
                 notes,
                 comparison.held());
+    }
+
+    /** Where topic names come from the rows, an event without a row can be in a topic that was not read. */
+    private Optional<String> unsearched(PipelineTopics topics) {
+        EventTopics searched = topics.searched();
+        String advice = " Name the event's topic with --topics.";
+        if (topics.names().stream().allMatch(name -> Destination.matches(searched.deadLetters(), name))) {
+            return Optional.of("No event topic was searched." + advice);
+        }
+        return searched.origin() == options.topics().origin()
+                ? Optional.empty()
+                : Optional.of("Without a row, the event's aggregate type is unknown, so it may be in another topic."
+                        + advice);
     }
 
     private static boolean missesOrIsLate(Tally tally) {

@@ -1,0 +1,69 @@
+package io.outboxcdc.cli.maintain;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.ShardReader;
+import io.outboxcdc.admin.internal.health.StatusRequest;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.cli.arguments.PipelineArguments;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.operations.table.OutboxTables;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Finds the outboxes to maintain when {@code --table} names none. */
+record MaintainedTables(Connection connection, PipelineArguments arguments, Consumer<String> warning) {
+    /** The connector's tables, without those that our scripts did not install, unless that leaves none. */
+    List<TableId> of(Optional<Pipeline> connector) throws SQLException {
+        List<TableId> routed = OutboxTables.of(connector).routed(connection);
+        if (routed.isEmpty()) {
+            return shippedOrFail("The connector routes no table of this database. Check --jdbc-url and --connector.");
+        }
+        List<TableId> installed = installed(routed);
+        if (installed.isEmpty()) {
+            return routed;
+        }
+        routed.stream()
+                .filter(table -> !installed.contains(table))
+                .forEach(table -> warning.accept("skipping " + table + ", which has no maintenance functions."));
+        return installed;
+    }
+
+    /** Writers need partitions while Connect is down, so the publication that {@code init} names after the connector stands in. */
+    List<TableId> withoutConnect(String failure) throws SQLException {
+        List<String> slot = arguments.connectorName().flatMap(StatusRequest::usualSlot).stream()
+                .toList();
+        for (String publication : new ShardReader(connection).slots(slot)) {
+            List<TableId> installed = installed(new CatalogReader(connection).publishedTables(publication));
+            if (!installed.isEmpty()) {
+                warning.accept("taking the tables from publication " + publication + ": " + installed + ". " + failure);
+                return installed;
+            }
+        }
+        return shippedOrFail(failure);
+    }
+
+    private List<TableId> shippedOrFail(String problem) {
+        if (!arguments.isDefault()) {
+            throw new CommandFailure(problem + " Nothing was maintained. To name the outbox, pass --table.");
+        }
+        warning.accept("assuming " + OutboxTables.DEFAULT_TABLE + ". " + problem);
+        return List.of(OutboxTables.DEFAULT_TABLE);
+    }
+
+    private List<TableId> installed(List<TableId> tables) throws SQLException {
+        List<TableId> installed = new ArrayList<>();
+        for (TableId table : tables) {
+            if (Sql.exists(connection, Sql.related(table, "upkeep"), "retention")) {
+                installed.add(table);
+            }
+        }
+        return installed;
+    }
+}
