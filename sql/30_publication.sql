@@ -4,6 +4,7 @@
 -- and the connector would silently filter them out.
 -- From PostgreSQL 15, a column list omits created_at, which saves the connector a quarter of its work, and the columns
 -- of 65_polling.sql. Reapply this script after adding a column to the outbox.
+-- If you add other tables to the publication, the script keeps them and the operations that it publishes.
 --
 -- The publication must exist before the slot, because decoding uses the publication as it was when each row was written.
 -- For the same reason, this script alters an existing publication and never recreates it.
@@ -34,6 +35,8 @@ DECLARE
     column_list text := '';
     current_list text := '';
     strangers text;
+    shared boolean;
+    wanted_list text;
     problem text;
     membership oid;
     shards_setting constant text := nullif(current_setting('outbox.shards', true), '');
@@ -125,19 +128,28 @@ BEGIN
             CONTINUE;
         END IF;
 
+        -- Other tables may accompany the outbox, unless its settings would rename their changes or theirs would break its deletes.
+        SELECT bool_or(prrelid <> outbox_table) AND (bool_or(prrelid = outbox_table) OR publication = ANY (registered))
+                AND bool_and(prrelid IS DISTINCT FROM to_regclass('public.outbox_unpartitioned'))
+                AND (existing.pubviaroot OR bool_and(prrelid = outbox_table OR relkind <> 'p'))
+                AND (row_filter IS NULL OR NOT (existing.pubupdate OR existing.pubdelete))
+            INTO shared
+        FROM pg_publication_rel JOIN pg_class c ON c.oid = prrelid WHERE prpubid = existing.oid;
+        shared := coalesce(shared, false);
+
         -- What cannot be altered, or what other subscribers may rely on.
         SELECT string_agg(what, '; ') INTO strangers FROM (
             SELECT 'it publishes ALL TABLES' AS what WHERE existing.puballtables
             UNION ALL
             SELECT 'it also publishes table ' || prrelid::regclass FROM pg_publication_rel
-            WHERE prpubid = existing.oid AND prrelid <> outbox_table) AS s;
+            WHERE prpubid = existing.oid AND prrelid <> outbox_table AND NOT shared) AS s;
         IF has_column_lists AND strangers IS NULL THEN
             SELECT string_agg(what, '; ') INTO strangers FROM (
                 SELECT 'it publishes all tables of schema ' || pnnspid::regnamespace AS what
                 FROM pg_publication_namespace WHERE pnpubid = existing.oid
                 UNION ALL
                 SELECT 'it has the row filter WHERE ' || pg_get_expr(prqual, prrelid) FROM pg_publication_rel
-                WHERE prpubid = existing.oid AND prqual IS NOT NULL AND row_filter IS NULL) AS s;
+                WHERE prpubid = existing.oid AND prrelid = outbox_table AND prqual IS NOT NULL AND row_filter IS NULL) AS s;
         END IF;
         IF strangers IS NOT NULL THEN
             RAISE EXCEPTION 'publication % exists and does not publish exactly the outbox', publication
@@ -152,10 +164,12 @@ BEGIN
         END IF;
 
         -- Altered only where something differs, so that applying this again takes no lock and writes no catalog row.
-        IF NOT existing.pubinsert OR existing.pubupdate OR existing.pubdelete OR existing.pubtruncate
-                OR NOT existing.pubviaroot THEN
-            EXECUTE format('ALTER PUBLICATION %I SET (publish = ''insert'', publish_via_partition_root = true)',
-                publication);
+        IF NOT existing.pubinsert OR NOT existing.pubviaroot
+                OR NOT shared AND (existing.pubupdate OR existing.pubdelete OR existing.pubtruncate) THEN
+            EXECUTE format('ALTER PUBLICATION %I SET (publish = %L, publish_via_partition_root = true)', publication,
+                concat_ws(', ', 'insert', CASE WHEN shared AND existing.pubupdate THEN 'update' END,
+                    CASE WHEN shared AND existing.pubdelete THEN 'delete' END,
+                    CASE WHEN shared AND existing.pubtruncate THEN 'truncate' END));
         END IF;
         IF has_column_lists THEN
             SELECT coalesce(format('(%s)', string_agg(quote_ident(a.attname), ', ' ORDER BY a.attnum)
@@ -163,21 +177,29 @@ BEGIN
                 INTO current_list
             FROM pg_publication_rel r
             LEFT JOIN pg_attribute a ON a.attrelid = r.prrelid AND a.attnum = ANY (r.prattrs)
-            WHERE r.prpubid = existing.oid AND r.prattrs IS NOT NULL
+            WHERE r.prpubid = existing.oid AND r.prrelid = outbox_table AND r.prattrs IS NOT NULL
             HAVING count(*) > 0;
             current_list := coalesce(current_list, '');
-            current_filter := (SELECT pg_get_expr(prqual, prrelid) FROM pg_publication_rel WHERE prpubid = existing.oid);
+            current_filter := (SELECT pg_get_expr(prqual, prrelid) FROM pg_publication_rel
+                WHERE prpubid = existing.oid AND prrelid = outbox_table);
         END IF;
-        SELECT oid INTO membership FROM pg_publication_rel WHERE prpubid = existing.oid;
+        -- Published updates and deletes fail unless the list covers the replica identity, which can include created_at.
+        wanted_list := CASE WHEN shared AND (existing.pubupdate OR existing.pubdelete OR current_list = '') THEN '' ELSE column_list END;
+        SELECT oid INTO membership FROM pg_publication_rel WHERE prpubid = existing.oid AND prrelid = outbox_table;
         IF current_filter IS DISTINCT FROM row_filter THEN
             RAISE WARNING 'restoring the row filter of publication %. Run outboxctl verify to find skipped events.', publication;
             membership := NULL;
         END IF;
-        IF current_list <> column_list OR membership IS NULL THEN
-            EXECUTE format('ALTER PUBLICATION %I SET TABLE %s %s %s',
-                publication, outbox_table, column_list, 'WHERE (' || row_filter || ')');
+        IF current_list <> wanted_list OR membership IS NULL THEN
+            -- SET TABLE would remove the other tables. Decoding sees both statements at once, at their commit.
+            IF shared AND EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = existing.oid AND prrelid = outbox_table) THEN
+                EXECUTE format('ALTER PUBLICATION %I DROP TABLE %s', publication, outbox_table);
+            END IF;
+            EXECUTE format('ALTER PUBLICATION %I %s TABLE %s %s %s', publication, CASE WHEN shared THEN 'ADD' ELSE 'SET' END,
+                outbox_table, wanted_list, 'WHERE (' || row_filter || ')');
             -- Other columns make another membership, with no event in between: upkeep must not take that for a gap.
-            UPDATE public.outbox_slot SET membership_oid = (SELECT oid FROM pg_publication_rel WHERE prpubid = existing.oid)
+            UPDATE public.outbox_slot
+            SET membership_oid = (SELECT oid FROM pg_publication_rel WHERE prpubid = existing.oid AND prrelid = outbox_table)
             WHERE membership_oid = membership;
         END IF;
     END LOOP;

@@ -140,7 +140,7 @@ class SlotRecoverIT extends OperatedPipeline {
         }
 
         assertThat(recovery.awaitExit(SOON)).as(recovery.everything()).isEqualTo(1);
-        assertThat(recovery.errors()).contains("spec.state: stopped");
+        assertThat(recovery.errors()).contains("spec.state: stopped", "strimzi.io/pause-reconciliation");
         assertThat(outbox.text("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
 
         run(0, "slot recover --yes");

@@ -4,6 +4,7 @@ import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.operations.replay.Skipped;
+import io.outboxcdc.operations.slot.OlderRows;
 import io.outboxcdc.operations.slot.RecoveryFacts;
 import io.outboxcdc.operations.slot.RecoveryPlan;
 import io.outboxcdc.operations.slot.RecoveryPlanner;
@@ -38,9 +39,12 @@ record RecoveryReport(CommandOutput output) {
         plan.rehearsal().ifPresent(rehearsal -> {
             report.replay(
                     rehearsal, Optional.of(planned.topics()), plan.options().maxWritePause());
+            rehearsal.older().ifPresent(rows -> output.say("  " + rows.message()));
             plan.losses().forEach(loss -> output.say("  Possible loss (needs --accept-loss): " + loss + "."));
             output.put("planned", rehearsal.events());
             output.put("duplicates", rehearsal.duplicates());
+            output.put(
+                    "older_than_slot", rehearsal.older().map(OlderRows::count).orElse(0L));
             output.put("removed", rehearsal.removed().delivered());
             output.put("possibly_removed", rehearsal.removed().uncertain());
             output.put("skipped", Skipped.counts(rehearsal.skipped()));

@@ -28,6 +28,7 @@ import io.outboxcdc.operations.slot.SlotWatcher;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.verify.CannotVerifyException;
 import io.outboxcdc.operations.verify.VerifyOptions;
+import io.outboxcdc.operations.verify.VerifyResult;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -172,13 +173,21 @@ final class SlotRecoverCommand implements Callable<Integer> {
         confirmation.require();
         SlotRecovery recovery = new SlotRecovery(planner, output::say);
         Optional<SlotReplay.Result> replay = recovery.apply(plan);
+        plan.losses()
+                .forEach(loss ->
+                        output.say("warning: the verification does not cover this accepted loss: " + loss + "."));
         output.say("Verifying.");
         if (!recovery.awaitTask()) {
-            output.say("The task is not reading the slot yet, so delivery cannot be verified. Run outboxctl doctor.");
+            output.say(
+                    recovery.undoneResume()
+                            .orElse(
+                                    "The task is not reading the slot yet, so delivery cannot be verified. Run outboxctl doctor."));
             return report.undecided(replay);
         }
         VerifyReport findings = new VerifyReport();
-        return report.verified(planner.target(), replay, planner.verify(findings), findings);
+        VerifyResult result = planner.verify(findings);
+        recovery.undoneResume().ifPresent(output::say);
+        return report.verified(planner.target(), replay, result, findings);
     }
 
     private int watch(RecoveryOptions options, Function<String, RecoveryTarget> targets) throws InterruptedException {

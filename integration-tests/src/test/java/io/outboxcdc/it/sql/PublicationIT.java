@@ -226,6 +226,44 @@ class PublicationIT extends EachPostgresVersion {
     }
 
     @Test
+    void tablesThatWereAddedBesideTheOutboxStayWhileItsColumnsChange() throws SQLException {
+        assumeThat(version.isAtLeast(15)).as("column lists").isTrue();
+        database.apply();
+        database.run(
+                "CREATE TABLE purchases (id int PRIMARY KEY, card text)",
+                "ALTER PUBLICATION outbox ADD TABLE purchases (id) WHERE (id > 0)",
+                "CALL outbox_maintain()",
+                Events.INSERT,
+                "ALTER TABLE outbox ADD COLUMN tenant text");
+
+        database.apply();
+        database.run(Events.INSERT, "INSERT INTO purchases VALUES (0), (1)", "CALL outbox_maintain()");
+
+        assertThat(database.query(
+                        "SELECT array_to_string(attnames, ',') FROM pg_publication_tables ORDER BY tablename"))
+                .containsExactly(LEAN + ",tenant", "id");
+        assertThat(database.insertsInSlot()).isEqualTo(3);
+        assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("f");
+    }
+
+    @Test
+    void theUpdatesAndDeletesOfAddedTablesStayPublished() throws SQLException {
+        database.apply();
+        database.run(
+                "CREATE TABLE purchases (id int PRIMARY KEY)",
+                "ALTER PUBLICATION outbox ADD TABLE purchases",
+                "ALTER PUBLICATION outbox SET (publish = 'update, delete')",
+                "ALTER TABLE outbox REPLICA IDENTITY FULL");
+
+        database.apply();
+        database.run(Events.INSERT, "DELETE FROM outbox", "INSERT INTO purchases VALUES (1)");
+
+        assertThat(database.one("SELECT pubupdate AND pubdelete AND NOT pubtruncate FROM pg_publication"))
+                .isEqualTo("t");
+        assertThat(database.insertsInSlot()).isEqualTo(2);
+    }
+
+    @Test
     void aRowFilterAndASchemaAreLeftAlone() throws SQLException {
         assumeThat(version.isAtLeast(15)).as("row filters").isTrue();
         database.apply();

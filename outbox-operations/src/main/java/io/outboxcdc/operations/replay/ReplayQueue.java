@@ -155,8 +155,14 @@ public final class ReplayQueue {
 
     /** A query for the ids of all rows, queued or not. */
     public String allIds() {
+        return ids(outbox -> "true");
+    }
+
+    /** A query for the ids of the rows that match each table's condition, queued or not. */
+    public String ids(Function<MappedTable, String> condition) {
         return sources.stream()
-                .map(source -> "SELECT " + source.outbox().idText() + " AS id FROM " + source.name())
+                .map(source -> "SELECT " + source.outbox().idText() + " AS id FROM " + source.name() + " WHERE "
+                        + condition.apply(source.outbox()))
                 .collect(Collectors.joining(" UNION ALL "));
     }
 

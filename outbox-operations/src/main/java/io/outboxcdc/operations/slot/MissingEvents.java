@@ -3,6 +3,7 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.admin.catalog.ShardPublication;
 import io.outboxcdc.admin.catalog.ShardReader;
 import io.outboxcdc.admin.internal.read.HoldTables;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.Skipped;
@@ -29,7 +30,7 @@ record MissingEvents(
         Instant since,
         long oldestOpen,
         Optional<RemovedRecords> removed,
-        boolean holdsAggregates) {
+        Pipeline pipeline) {
     /** A transaction id that seems to be in the future is two billion transactions old. */
     private static final String OR_OPEN_SINCE =
             " OR age(event.xmin) >= 0 AND pg_current_xact_id()::text::bigint - age(event.xmin) >= ";
@@ -54,7 +55,7 @@ record MissingEvents(
         PublishedIdTable.markLetters(
                 connection,
                 queue,
-                holdsAggregates && !holds.isEmpty()
+                pipeline.holdsAggregates() && !holds.isEmpty()
                         ? "id IN (SELECT event_id FROM " + holds.waiting(List.of(slot)) + " AS waiting)"
                         : "true");
         skipped.addAll(Skipped.remove(connection, queue));
@@ -62,6 +63,7 @@ record MissingEvents(
     }
 
     RemovedRecords.Counts removeDelivered(ReplayQueue queue) throws SQLException {
+        PublishedIdTable.accountForFilters(connection, queue, new HeaderFilters(pipeline));
         RemovedRecords.Counts counts =
                 removed.isPresent() ? removed.get().skip(connection, queue) : RemovedRecords.Counts.NONE;
         PublishedIdTable.removeDelivered(queue);

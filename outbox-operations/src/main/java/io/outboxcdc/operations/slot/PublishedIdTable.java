@@ -77,7 +77,7 @@ final class PublishedIdTable {
                 .orElse(null);
     }
 
-    /** {@code delivered} is false for a dead letter, and NULL for an event that is only known to be in the slot. */
+    /** {@code delivered} is false for a dead letter or a filtered event, and NULL for an event that is only known to be in the slot. */
     static void createIfAbsent(Connection connection) throws SQLException {
         Sql.execute(
                 connection,
@@ -92,6 +92,14 @@ final class PublishedIdTable {
                 "INSERT INTO pg_temp.arrived SELECT id, " + (keepsPosition ? "true" : "NULL") + ", false, "
                         + Integer.MAX_VALUE + " FROM held");
         Sql.execute(connection, "ANALYZE pg_temp.arrived");
+    }
+
+    /** A row that a filter drops is not a gap. It stays queued, so that the filter itself decides and nothing can be lost. */
+    static void accountForFilters(Connection connection, ReplayQueue queue, HeaderFilters filters) throws SQLException {
+        Sql.execute(
+                connection,
+                "INSERT INTO pg_temp.arrived SELECT id, false, false FROM (" + queue.ids(filters::drops)
+                        + ") AS dropped");
     }
 
     /** Leaves rejected rows to a redrive, which checks their order and resolves their letters. */

@@ -71,6 +71,11 @@ public record RecoveryPlan(
 
     /** Why the plan must not be applied with these options; empty if it may. */
     public List<String> refusals() {
+        return concat(refusalsOnceStarted(), republishedHistory());
+    }
+
+    /** Duplicates that only a second plan finds were delivered after the incident, and must not leave the connector stopped. */
+    List<String> refusalsOnceStarted() {
         List<String> refusals = new ArrayList<>(blockers);
         if (!losses.isEmpty() && (options.unattended() || !options.acceptLoss())) {
             refusals.add(String.join("; ", losses) + ". To proceed, pass --accept-loss"
@@ -83,6 +88,24 @@ public record RecoveryPlan(
                             + " Pass --removed-records=replay to risk duplicates, or --removed-records=skip to risk their loss.");
         }
         return refusals;
+    }
+
+    /** An operator sees these in the plan and confirms them. */
+    private List<String> republishedHistory() {
+        if (!options.unattended()
+                || rehearsal.isEmpty()
+                || options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
+            return List.of();
+        }
+        List<String> reasons = new ArrayList<>();
+        rehearsal.get().older().ifPresent(rows -> reasons.add(rows.message()));
+        if (rehearsal.get().duplicates() > 0) {
+            reasons.add("The replay would duplicate " + rehearsal.get().duplicates()
+                    + " delivered events, which follow a row without a record or share an id.");
+        }
+        return reasons.isEmpty()
+                ? List.of()
+                : List.of(String.join(" ", reasons) + " Review the plan with --dry-run, and recover without --watch.");
     }
 
     private static Action action(RecoveryFacts facts) {

@@ -70,11 +70,12 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
         return blockers;
     }
 
-    /** Why the tables may lack an undelivered event; empty if only our retention deletes rows, which waits for the slot. */
+    /** Why the tables may lack an undelivered change; empty if only our retention deletes rows, which waits for the slot. */
     List<String> possibleLosses(String slot, List<MappedTable> tables) throws SQLException {
         List<String> losses = new ArrayList<>();
-        if (pipeline.routers().stream()
-                .anyMatch(router -> router.messagePrefix().isPresent())) {
+        OtherChanges others = new OtherChanges(pipeline);
+        others.loss(connection, tables.stream().map(MappedTable::id).toList()).ifPresent(losses::add);
+        if (others.capturesMessages()) {
             losses.add("events written as logical decoding messages exist only in the WAL");
         }
         for (MappedTable table : tables) {

@@ -50,6 +50,11 @@ public record SlotChange(
         SlotContext found = database().read(reader);
         SlotOperation operation = request.apply(found);
         Loss loss = new LossEstimator(connection, slot).of(found, operation);
+        boolean dropsLostSlot = operation instanceof SlotOperation.Drop
+                && found.slot().filter(ReplicationSlot::lost).isPresent();
+        if (operation instanceof SlotOperation.Recreate || (loss.bytes() > 0 && !dropsLostSlot)) {
+            loss = withOtherTables(loss);
+        }
         return new Plan(found, operation, loss, SlotPreconditions.problems(slot, found, operation, loss));
     }
 
@@ -113,6 +118,17 @@ public record SlotChange(
         }
         checkOffset(database, progress);
         return database.read(now.connector());
+    }
+
+    /** The estimate counts only inserts, and the updates and deletes of another captured table are lost too. */
+    private Loss withOtherTables(Loss loss) throws SQLException {
+        if (tables.connector().isEmpty()) {
+            return loss;
+        }
+        return new OtherChanges(tables.pipeline())
+                .loss(connection, tables.routed(connection))
+                .map(reason -> new Loss(loss.bytes(), Optional.empty(), reason, loss.replaySince()))
+                .orElse(loss);
     }
 
     private SlotDatabase database() throws SQLException {

@@ -42,7 +42,7 @@ final class SlotContents implements SlotStream.Listener {
 
     private final Connection connection;
     private final List<MappedTable> tables;
-    private final Optional<Pipeline> pipeline;
+    private final Optional<OtherChanges> others;
     private final Map<TableId, String> idTypes = new HashMap<>();
     private final Map<TableId, Optional<MappedTable>> outboxes = new HashMap<>();
     private final List<Row> batch = new ArrayList<>();
@@ -51,7 +51,7 @@ final class SlotContents implements SlotStream.Listener {
     SlotContents(Connection connection, List<MappedTable> tables, Optional<Pipeline> pipeline) throws SQLException {
         this.connection = connection;
         this.tables = tables;
-        this.pipeline = pipeline;
+        this.others = pipeline.map(OtherChanges::new);
         Sql.execute(connection, "CREATE TEMPORARY TABLE held (target int, raw text, id text, xact xid) ON COMMIT DROP");
         for (MappedTable table : tables) {
             idTypes.put(
@@ -119,13 +119,11 @@ final class SlotContents implements SlotStream.Listener {
 
     @Override
     public void message(String prefix) {
-        otherChanges |= pipeline.stream()
-                .flatMap(each -> each.routers().stream())
-                .anyMatch(router -> router.messagePrefix().equals(Optional.of(prefix)));
+        otherChanges |= others.filter(each -> each.capturesMessage(prefix)).isPresent();
     }
 
     private boolean isCaptured(TableId table) {
-        return pipeline.filter(each -> each.excludedBy(table).isEmpty()).isPresent();
+        return others.filter(each -> each.captures(table)).isPresent();
     }
 
     /** Without {@code publish_via_partition_root}, a change names the partition. */

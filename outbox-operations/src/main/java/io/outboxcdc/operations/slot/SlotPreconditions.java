@@ -15,6 +15,11 @@ public final class SlotPreconditions {
             "without an offset the connector takes a snapshot, which duplicates or skips replayed events."
                     + " Set snapshot.mode=no_data first.";
 
+    /** For a stop or a resume that did not last. */
+    static final String RECONCILIATION =
+            "The Strimzi operator restores spec.state: running or spec.state: stopped at every reconciliation."
+                    + " If it manages the connector, annotate the KafkaConnector with strimzi.io/pause-reconciliation=true for the duration of a recovery.";
+
     private final String name;
     private final SlotContext context;
     private final List<String> problems = new ArrayList<>();
@@ -83,8 +88,7 @@ public final class SlotPreconditions {
     }
 
     static String howToStop(Connector reader) {
-        return "Stop it with PUT /connectors/" + reader.name()
-                + "/stop. Strimzi undoes that: set spec.state: stopped on the KafkaConnector instead.";
+        return "Stop it with PUT /connectors/" + reader.name() + "/stop. " + RECONCILIATION;
     }
 
     private void server() {

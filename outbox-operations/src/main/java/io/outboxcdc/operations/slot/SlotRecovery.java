@@ -1,6 +1,8 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryPlan.Action;
@@ -62,8 +64,15 @@ public final class SlotRecovery {
     /** Returns whether the task has started to read the slot, and fails with the cause if the task fails. */
     public boolean awaitTask() throws SQLException, InterruptedException {
         long deadline = System.nanoTime() + TASK_START.toNanos();
+        boolean resumed = false;
         while (System.nanoTime() < deadline) {
             SlotConnector.Status status = connector.status();
+            // A resume is asynchronous, so the first readings may still show our own stop.
+            if (status.state() != ConnectorStatus.STOPPED) {
+                resumed = true;
+            } else if (resumed) {
+                return false;
+            }
             if (status.state() == ConnectorStatus.FAILED) {
                 throw new OperationException("Slot " + slot + " was kept, but the task of connector " + connector.name()
                         + " fails: " + status.failure().replaceAll("\\R", " ") + "\nFix that, then rerun the command.");
@@ -80,9 +89,19 @@ public final class SlotRecovery {
         return false;
     }
 
+    /** What to do if something else has stopped the connector again. Call it after {@link #awaitTask}. */
+    public Optional<String> undoneResume() {
+        return connector.status().state() == ConnectorStatus.STOPPED
+                ? Optional.of("The repair is complete, but connector " + connector.name()
+                        + " was stopped or paused again. " + SlotPreconditions.RECONCILIATION
+                        + " Resume the connector, on Strimzi with spec.state: running, and run outboxctl verify.")
+                : Optional.empty();
+    }
+
     private SlotReplay.Result replay(RecoveryPlanner.Planned planned) throws SQLException, InterruptedException {
         RecoveryPlan plan = planned.plan();
-        SlotChange.refuse(slot, plan.refusals());
+        keepStopped(planned);
+        SlotChange.refuse(slot, plan.refusalsOnceStarted());
         Loss loss =
                 plan.losses().isEmpty() ? Loss.NONE : new Loss(0, Optional.empty(), String.join("; ", plan.losses()));
         String publication = planned.context().publication().orElseThrow();
@@ -105,15 +124,42 @@ public final class SlotRecovery {
         }
         progress.accept(result.summary());
         // Until now, the old offset has kept a resumed task from reading past the gap.
-        SlotContext.Connector reader = connector.read();
+        keepStopped(planned);
+        progress.accept("Deleting the connector's offsets.");
+        try {
+            connector.client().deleteOffsets(connector.name());
+        } catch (ConnectRestException e) {
+            requireStopped(connector.read());
+            throw e;
+        }
+        database.register(publication);
+        return result;
+    }
+
+    /**
+     * A reconciliation can interrupt every attempt of a long unattended recovery. A task that has failed on its old offset has
+     * delivered nothing, so the plan still holds.
+     */
+    private void keepStopped(RecoveryPlanner.Planned planned) throws SQLException, InterruptedException {
+        SlotContext.Connector now = connector.read();
+        Optional<StoredOffset> offset = planned.context().connector().flatMap(SlotContext.Connector::offset);
+        if (!now.isStopped()
+                && planned.plan().options().unattended()
+                && offset.isPresent()
+                && connector.stopsAtGaps()) {
+            stopConnector();
+            if (connector.read().offset().equals(offset)) {
+                return;
+            }
+        }
+        requireStopped(now);
+    }
+
+    private static void requireStopped(SlotContext.Connector reader) {
         if (!reader.isStopped()) {
             throw new OperationException("Connector " + reader.name() + " was resumed during the recovery. "
                     + SlotPreconditions.howToStop(reader) + " Then rerun the command.");
         }
-        progress.accept("Deleting the connector's offsets.");
-        connector.client().deleteOffsets(connector.name());
-        database.register(publication);
-        return result;
     }
 
     private void recreateSlot(SlotContext planned, Loss loss) throws SQLException, InterruptedException {

@@ -83,7 +83,8 @@ public final class SlotReplay {
             RemovedRecords.Counts removed,
             SideEffects sideEffects,
             List<Skipped> skipped,
-            List<String> otherSlots) {}
+            List<String> otherSlots,
+            Optional<OlderRows> older) {}
 
     /**
      * What was replayed.
@@ -131,7 +132,13 @@ public final class SlotReplay {
                     counts,
                     effects,
                     skipped,
-                    OtherSlots.read(connection, tables, List.of(slot)));
+                    OtherSlots.read(connection, tables, List.of(slot)),
+                    OlderRows.in(
+                            queue,
+                            SlotRegistry.of(
+                                    connection,
+                                    slot,
+                                    tables.stream().map(MappedTable::id).toList())));
         } finally {
             endTransaction();
         }
@@ -235,14 +242,7 @@ public final class SlotReplay {
     }
 
     private MissingEvents missing(Instant since) {
-        return new MissingEvents(
-                connection,
-                slot,
-                tables,
-                since,
-                oldestOpen,
-                removed,
-                outbox.pipeline().holdsAggregates());
+        return new MissingEvents(connection, slot, tables, since, oldestOpen, removed, outbox.pipeline());
     }
 
     private void endTransaction() throws SQLException {

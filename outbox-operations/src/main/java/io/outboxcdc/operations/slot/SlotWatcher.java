@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Checks one connector, and recovers its slot if that is lossless. Each check reconnects, so it follows a failover. Not thread-safe. */
+/** Checks one connector, and recovers its slot if that loses and duplicates nothing. Each check reconnects, so it follows a failover. Not thread-safe. */
 public final class SlotWatcher {
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
 
@@ -129,6 +129,8 @@ public final class SlotWatcher {
         stoppedOn = Optional.empty();
         if (recovery.awaitTask()) {
             report(State.RECOVERED, "Replayed " + events + " events, and the task is reading the slot.");
+        } else {
+            recovery.undoneResume().ifPresent(advice -> report(State.WAITING, advice));
         }
     }
 

@@ -154,10 +154,44 @@ class RecoveryPlanTest {
                 new RemovedRecords.Counts(100, uncertain),
                 new SideEffects(List.of(), List.of()),
                 List.of(),
-                List.of());
+                List.of(),
+                Optional.empty());
 
         assertThat(RecoveryPlan.of(LOST, options).withRehearsal(rehearsal).refusals())
                 .hasSize(refusals);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # duplicates, older rows, unattended, removed records, refusals
+            0,   false, true,        , 0
+            200, false, true,        , 1
+            0,   true,  true,        , 1
+            200, true,  true,  REPLAY, 0
+            200, true,  false,       , 0
+            """)
+    void onlyAnOperatorRepublishesHistory(
+            long duplicates,
+            boolean older,
+            boolean unattended,
+            RecoveryOptions.@Nullable Removed choice,
+            int refusals) {
+        RecoveryPlan plan = RecoveryPlan.of(
+                        LOST,
+                        new RecoveryOptions(Optional.empty(), false, Optional.ofNullable(choice), PAUSE, unattended))
+                .withRehearsal(new SlotReplay.Rehearsal(
+                        202,
+                        duplicates,
+                        List.of(),
+                        true,
+                        RemovedRecords.Counts.NONE,
+                        new SideEffects(List.of(), List.of()),
+                        List.of(),
+                        List.of(),
+                        older ? Optional.of(new OlderRows(1, Instant.EPOCH)) : Optional.empty()));
+
+        assertThat(plan.refusals()).hasSize(refusals);
+        assertThat(plan.refusalsOnceStarted()).isEmpty();
     }
 
     @ParameterizedTest

@@ -1,0 +1,102 @@
+package io.outboxcdc.it.sql;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.it.ConnectorVariant;
+import io.outboxcdc.operations.slot.OlderRows;
+import io.outboxcdc.operations.slot.SlotReplay;
+import io.outboxcdc.operations.table.OutboxTables;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Which rows without a record are gaps, and which need an operator. All of them stay in the replay. */
+class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
+    private static final String INSERT = "INSERT INTO outbox (aggregate_type, aggregate_id, payload, headers) ";
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # transforms      | tested header | negate | headers of the absent row | duplicates
+            outbox,drop       | internal  | false | {"internal": "y"} | 0
+            outbox,drop       | internal  | false | {"other": "y"}    | 2000
+            outbox,drop       | public    | true  | {}                | 0
+            outbox,drop       | public    | true  | {"public": "y"}   | 2000
+            outbox,drop       | eventType | true  | {}                | 2000
+            drop,outbox       | internal  | false | {"internal": "y"} | 2000
+            outbox,other,drop | internal  | false | {"internal": "y"} | 2000
+            """)
+    void aRowIsAGapUnlessAFilterCertainlyDropsIt(
+            String transforms, String header, String negate, String headers, long duplicates) throws SQLException {
+        TestDatabase shop = databases.create(version);
+        shop.apply();
+        shop.run(
+                INSERT + "VALUES ('order', 'a', '0', '" + headers + "')",
+                INSERT + "SELECT 'order', 'a', '1', '{\"public\": \"y\"}' FROM generate_series(1, 2000)");
+
+        SlotReplay.Rehearsal plan = rehearse(
+                shop,
+                Map.of(
+                        "transforms",
+                        transforms,
+                        "transforms.other.type",
+                        "DropHeaders",
+                        "transforms.drop.type",
+                        "Filter",
+                        "transforms.drop.negate",
+                        negate,
+                        "transforms.drop.predicate",
+                        "p",
+                        "predicates",
+                        "p",
+                        "predicates.p.type",
+                        "HasHeaderKey",
+                        "predicates.p.name",
+                        header));
+
+        assertThat(plan.duplicates()).isEqualTo(duplicates);
+        assertThat(plan.events()).isEqualTo(duplicates + 1);
+        assertThat(plan.older()).isEmpty();
+    }
+
+    @Test
+    void aRowIsOlderThanTheSlotUntilARecoveryReinsertsIt() throws SQLException {
+        TestDatabase shop = databases.create(version);
+        shop.apply();
+        shop.run(
+                "SELECT pg_drop_replication_slot('outbox')",
+                "DELETE FROM outbox_slot",
+                INSERT + "VALUES ('order', 'a', '0', '{}')");
+        shop.apply();
+        shop.run(INSERT + "VALUES ('order', 'b', '0', '{}')");
+
+        assertThat(rehearse(shop, Map.of()).older().map(OlderRows::count)).contains(1L);
+        assertThat(Recovery.recover(shop, Instant.EPOCH)).isEqualTo(2);
+        assertThat(rehearse(shop, Map.of()).older()).isEmpty();
+    }
+
+    /** Kafka has the events with the payload 1. */
+    private static SlotReplay.Rehearsal rehearse(TestDatabase shop, Map<String, String> overrides) throws SQLException {
+        Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
+        settings.putAll(overrides);
+        try (Connection connection = shop.connect()) {
+            Sql.execute(
+                    connection,
+                    "CREATE TEMPORARY TABLE arrived AS SELECT id::text, true AS delivered, true AS in_kafka, 0 AS replays, NULL AS letter_xact FROM outbox WHERE payload = '1'");
+            return new SlotReplay(
+                            connection,
+                            "outbox",
+                            0,
+                            OutboxTables.of(Optional.of(Pipeline.of(settings))),
+                            Recovery.WRITE_PAUSE)
+                    .rehearse(Instant.EPOCH);
+        }
+    }
+}
