@@ -4,7 +4,8 @@
 
   <groupId>io.outboxcdc</groupId>
   <artifactId>outbox-cdc-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <!-- Set in .mvn/maven.config, where dev/spring-boot3-tests, which has another parent, also finds it. -->
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>Outbox CDC</name>
@@ -52,6 +53,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes (reproducible-builds.org). -->
     <project.build.outputTimestamp>2026-11-30T00:00:00Z</project.build.outputTimestamp>
+    <former.version>0.1.0-SNAPSHOT</former.version>
+    <former.names>${maven.multiModuleProjectDirectory}/dev/former-names.xml</former.names>
 
     <!-- What users run: Debezium 3.7 builds on Kafka 4.3.1, which brings slf4j 1.7 and Jackson 2.21. -->
     <debezium.version>3.7.1.Final</debezium.version>
@@ -129,14 +132,17 @@
     <!-- Only the profiles that build the example install the libraries. -->
     <it.install.phase>none</it.install.phase>
     <it.postgres19.phase>none</it.postgres19.phase>
-    <it.transaction.version>1</it.transaction.version>
+    <!-- Recording class archives takes longer than it saves for the few stacks of mvn verify. -->
+    <it.few.stacks>true</it.few.stacks>
+    <class-archives.skip>false</class-archives.skip>
     <postgres.versions>18</postgres.versions>
     <!-- Test JVMs are short-lived: the optimising compiler costs more than it returns. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
 
-    <!-- false in a library: it gets source and javadoc jars, and a POM that needs no parent. -->
+    <!-- false in a library: it gets a source jar, and a javadoc jar when it is installed or deployed. -->
     <library.skip>true</library.skip>
-    <flatten.skip>${library.skip}</flatten.skip>
+    <!-- ossrh in a library whose installed POM needs no parent. -->
+    <flatten.mode>resolveCiFriendliesOnly</flatten.mode>
     <!-- false in a program: its class path is copied to target/lib. -->
     <program.skip>true</program.skip>
     <program.folder>${project.build.directory}</program.folder>
@@ -147,6 +153,9 @@
 
     <!-- Quality gates. -->
     <javac.lint>-Xlint:all,-processing,-serial,-classfile,-options,-try</javac.lint>
+    <!-- Test sources get Error Prone only with -Pci and -Pfull. -->
+    <error-prone.tests>-proc:none</error-prone.tests>
+    <error-prone.without-nullness>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</error-prone.without-nullness>
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <pitest.version>1.30.2</pitest.version>
@@ -804,8 +813,9 @@
               <goal>flatten</goal>
             </goals>
             <configuration>
-              <flattenMode>ossrh</flattenMode>
+              <flattenMode>${flatten.mode}</flattenMode>
               <outputDirectory>${project.build.directory}</outputDirectory>
+              <updatePomFile>true</updatePomFile>
             </configuration>
           </execution>
         </executions>
@@ -857,7 +867,7 @@
         <executions>
           <execution>
             <id>javadoc-jar</id>
-            <phase>package</phase>
+            <phase>install</phase>
             <goals>
               <goal>jar</goal>
             </goals>
@@ -888,10 +898,75 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- A default execution runs first in its phase, and would miss the javadoc jar. -->
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install</id>
+            <goals>
+              <goal>install</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- Installs a POM that redirects the former coordinates of each shipped module to this version. -->
+      <id>relocation</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>relocation</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <ant antfile="${former.names}" target="relocation"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-install-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>relocation</id>
+                <phase>install</phase>
+                <goals>
+                  <goal>install-file</goal>
+                </goals>
+                <configuration>
+                  <file>${project.build.directory}/relocation.pom</file>
+                  <pomFile>${project.build.directory}/relocation.pom</pomFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Fails a selection that runs no test. -->
       <id>selection</id>
@@ -942,6 +1017,8 @@
     <profile>
       <id>ci</id>
       <properties>
+        <it.few.stacks>false</it.few.stacks>
+        <error-prone.tests>${error-prone.without-nullness}</error-prone.tests>
         <it.install.phase>pre-integration-test</it.install.phase>
         <!-- .ci/run sets this to none when it has a Docker engine. -->
         <it.unavailable>docker</it.unavailable>
@@ -954,10 +1031,11 @@
         <module>dev/spring-boot3-tests</module>
       </modules>
       <properties>
+        <it.few.stacks>false</it.few.stacks>
+        <error-prone.tests>${error-prone.without-nullness}</error-prone.tests>
         <it.install.phase>pre-integration-test</it.install.phase>
         <it.excluded.groups>benchmark | docker | (faults &amp; !also-faults)</it.excluded.groups>
         <it.postgres19.phase>pre-integration-test</it.postgres19.phase>
-        <it.transaction.version>2</it.transaction.version>
         <postgres.versions>14,15,16,17,18,19</postgres.versions>
       </properties>
     </profile>
@@ -965,8 +1043,8 @@
     <profile>
       <id>faults</id>
       <properties>
+        <it.few.stacks>false</it.few.stacks>
         <it.postgres19.phase>pre-integration-test</it.postgres19.phase>
-        <it.transaction.version>2</it.transaction.version>
         <skipITs>true</skipITs>
       </properties>
     </profile>
@@ -1021,6 +1099,9 @@
           <name>!quick</name>
         </property>
       </activation>
+      <properties>
+        <class-archives.skip>${it.few.stacks}</class-archives.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -1093,7 +1174,7 @@
                     <arg>-Werror</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                    <arg>${error-prone.tests}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

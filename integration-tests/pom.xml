@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.outboxcdc</groupId>
     <artifactId>outbox-cdc-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>integration-tests</artifactId>
@@ -280,7 +280,8 @@
           <!-- Several classes at a time: most of a test's time is spent waiting for processes. -->
           <forkCount>${it.forks}</forkCount>
           <environmentVariables>
-            <LOCAL_BROKER_TRANSACTION_VERSION>${it.transaction.version}</LOCAL_BROKER_TRANSACTION_VERSION>
+            <!-- Kafka's default. -->
+            <LOCAL_BROKER_TRANSACTION_VERSION>2</LOCAL_BROKER_TRANSACTION_VERSION>
             <!-- No image more to pull than the tests are about; they remove their containers themselves. -->
             <TESTCONTAINERS_IMAGE_SUBSTITUTOR>io.outboxcdc.it.HelperImage</TESTCONTAINERS_IMAGE_SUBSTITUTOR>
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>

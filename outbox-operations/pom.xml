@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.outboxcdc</groupId>
     <artifactId>outbox-cdc-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>outbox-operations</artifactId>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.outboxcdc</groupId>
     <artifactId>outbox-cdc-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>smt-outbox-router</artifactId>
@@ -14,6 +14,7 @@
 
   <properties>
     <library.skip>false</library.skip>
+    <flatten.mode>ossrh</flatten.mode>
     <!-- Of each version its own, so that jars of two never meet in an archive. -->
     <debezium.unpacked>${project.build.directory}/debezium/${debezium.version}</debezium.unpacked>
     <debezium.folder>${debezium.unpacked}/debezium-connector-postgres</debezium.folder>
@@ -128,11 +129,22 @@
     <resources>
       <resource>
         <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+        <includes>
+          <include>**/version.properties</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <exclude>**/version.properties</exclude>
+        </excludes>
       </resource>
       <resource>
         <directory>..</directory>
         <includes>
           <include>LICENSE</include>
+          <include>NOTICE</include>
         </includes>
         <targetPath>META-INF</targetPath>
       </resource>
@@ -144,6 +156,26 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Code shared with the tools is compiled in, so that the plugin stays one jar and builds without other modules. -->
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <compileSourceRoot>${project.build.sourceDirectory}</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/../outbox-sql/src/main/java</compileSourceRoot>
+              </compileSourceRoots>
+              <includes>
+                <include>io/outboxcdc/router/**/*.java</include>
+                <include>io/outboxcdc/sql/internal/task/**/*.java</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -284,6 +316,7 @@
                 <checksum algorithm="SHA-512" fileext=".sha512" format="MD5SUM" forceoverwrite="true">
                   <fileset refid="released"/>
                 </checksum>
+                <ant antfile="${former.names}" target="plugin-links"/>
               </target>
             </configuration>
           </execution>

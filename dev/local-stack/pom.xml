@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.outboxcdc</groupId>
     <artifactId>outbox-cdc-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -14,9 +14,8 @@
   <description>Starts PostgreSQL, Kafka and Kafka Connect as child processes.</description>
 
   <properties>
+    <!-- Its installed POM keeps the parent, whose profiles choose the PostgreSQL binaries for the user's platform. -->
     <library.skip>false</library.skip>
-    <!-- The parent's profiles choose the PostgreSQL binaries for the user's platform. -->
-    <flatten.skip>true</flatten.skip>
   </properties>
 
   <dependencies>
@@ -218,6 +217,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${class-archives.skip}</skip>
               <executable>${java.home}/bin/java</executable>
               <classpathScope>test</classpathScope>
               <arguments>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.outboxcdc</groupId>
     <artifactId>outbox-cdc-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -128,6 +128,7 @@
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
+            <outbox.version>${project.version}</outbox.version>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -11,7 +11,7 @@
   </parent>
 
   <groupId>io.outboxcdc</groupId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <artifactId>spring-boot3-tests</artifactId>
   <name>Outbox CDC: Spring Boot 3 tests</name>
   <description>Runs the tests of spring-boot-tests against the same jars on Spring Boot 3.5. Built with -Pfull.</description>

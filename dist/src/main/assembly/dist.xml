@@ -40,7 +40,9 @@
       <outputDirectory></outputDirectory>
       <includes>
         <include>LICENSE</include>
+        <include>NOTICE</include>
         <include>README.md</include>
+        <include>SECURITY.md</include>
         <include>CHANGELOG.md</include>
         <include>connector-configs/**</include>
         <include>docs/**</include>
@@ -52,6 +54,14 @@
         <include>monitoring/jmx-exporter/**</include>
         <include>monitoring/kubernetes/**</include>
         <include>monitoring/prometheus/**</include>
+        <!-- The manual links to these. -->
+        <include>.env</include>
+        <include>CONTRIBUTING.md</include>
+        <include>examples/spring-boot-orders/*.*</include>
+        <include>examples/spring-boot-orders/src/**</include>
+        <include>integration-tests/images/README.md</include>
+        <include>integration-tests/src/test/java/io/outboxcdc/it/payload/*</include>
+        <include>integration-tests/src/test/java/io/outboxcdc/it/samples/*</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -70,6 +80,10 @@
     <fileSet>
       <directory>${root}/dev/local-stack/target/runtime/plugins</directory>
       <outputDirectory>stack/plugins</outputDirectory>
+      <!-- Their links lead out of this folder. -->
+      <excludes>
+        <exclude>**/*.md</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

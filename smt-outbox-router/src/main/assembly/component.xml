@@ -68,5 +68,10 @@
       <outputDirectory>doc</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>../NOTICE</source>
+      <outputDirectory>doc</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
 </assembly>

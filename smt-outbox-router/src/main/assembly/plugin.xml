@@ -46,5 +46,9 @@
       <source>../LICENSE</source>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>../NOTICE</source>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
 </assembly>

@@ -1,5 +1,8 @@
 package io.outboxcdc.it;
 
+import org.apache.commons.io.FileUtils;
+import org.commonmark.parser.Parser;
+import org.commonmark.renderer.html.HtmlRenderer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -7,10 +10,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,6 +49,43 @@ class InstalledArchiveIT {
         assertThat(home.resolve("monitoring/grafana/outbox-slots.json")).isNotEmptyFile();
         assertThat(home.resolve("monitoring/prometheus/outbox-slot-alerts.yml")).isNotEmptyFile();
         assertThat(home.resolve("completion/outboxctl.bash")).content().contains("complete -F", "--jdbc-url");
+    }
+
+    @Test
+    void everyLinkOfItsPagesResolvesInsideIt() throws Exception {
+        Pattern link = Pattern.compile("<(?:a href|img src)=\"([^\"#:]+)[\"#]");
+        List<Path> targets = new ArrayList<>();
+        for (File page : FileUtils.listFiles(home.toFile(), new String[] {"md"}, true)) {
+            String html = HtmlRenderer.builder()
+                    .build()
+                    .render(Parser.builder().build().parse(Files.readString(page.toPath())));
+            link.matcher(html)
+                    .results()
+                    .forEach(found -> targets.add(
+                            page.toPath().resolveSibling(found.group(1)).normalize()));
+        }
+
+        assertThat(targets).contains(home.resolve("docs/how-to/upgrade.md"));
+        assertThat(targets)
+                .filteredOn(target -> !target.startsWith(home) || Files.notExists(target))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "dist/target/outbox-cdc-%s.tar.gz",
+                "smt-outbox-router/target/smt-outbox-router-%s.jar",
+                "smt-outbox-router/target/smt-outbox-router-%s-plugin.tar.gz",
+                "smt-outbox-router/target/smt-outbox-router-%s-plugin.tar.gz.sha512",
+                "smt-outbox-router/target/smt-outbox-router-%s-plugin.zip",
+                "smt-outbox-router/target/outboxcdc-smt-outbox-router-%s.zip"
+            })
+    void aFormerPathLeadsToThisVersion(String path) throws Exception {
+        assertThat(TestHome.path().resolve(path.formatted("0.1.0-SNAPSHOT")).toRealPath())
+                .isEqualTo(TestHome.path()
+                        .resolve(path.formatted(TestHome.projectVersion()))
+                        .toRealPath());
     }
 
     @ParameterizedTest

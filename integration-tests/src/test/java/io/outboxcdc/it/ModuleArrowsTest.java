@@ -83,6 +83,7 @@ class ModuleArrowsTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                         "io.outboxcdc.router..",
+                        "io.outboxcdc.sql.internal.task..",
                         "java..",
                         "io.debezium..",
                         "org.postgresql..",
@@ -93,6 +94,18 @@ class ModuleArrowsTest {
                 .because("its jar is dropped into the connector's folder alone");
 
         rule.check(OURS);
+    }
+
+    @Test
+    void theCodeSharedWithThePluginNeedsOnlyTheJdk() {
+        String shared = "io.outboxcdc.sql.internal.task..";
+        classes()
+                .that()
+                .resideInAPackage(shared)
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(shared, "java..", "org.jspecify.annotations.."))
+                .because("it is compiled into the plugin's jar without the rest of its module")
+                .check(OURS);
     }
 
     @Test

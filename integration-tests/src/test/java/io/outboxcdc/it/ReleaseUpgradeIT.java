@@ -292,7 +292,7 @@ class ReleaseUpgradeIT {
         Path plugins = Files.createDirectories(folder.resolve("plugins"));
         FileUtils.cleanDirectory(plugins.toFile());
         Shell.run(
-                "tar xzf \"$BUILD\"/smt-outbox-router/target/*-plugin.tar.gz -C \"$PLUGINS\"",
+                "tar xzf \"$BUILD\"/smt-outbox-router/target/smt-outbox-router-0.1.0-SNAPSHOT-plugin.tar.gz -C \"$PLUGINS\"",
                 Map.of("BUILD", home.toString(), "PLUGINS", plugins.toString()));
         return plugins;
     }

@@ -10,12 +10,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 /** A release, built from git history, so that a test gets data that this release really stored. */
 enum ReleasedBuild {
     V0_1_0("49f1ea1", "monitoring,polling-relay"),
-    V0_2_0("baea5e3", "cli,polling-relay");
+    V0_2_0("baea5e3", "cli,polling-relay"),
+    V0_3_0("ffb5f338", "dev/cli,polling-relay");
 
     private final String commit;
     private final String modules;
@@ -53,7 +52,7 @@ enum ReleasedBuild {
                 System.getProperty("maven.repository"),
                 "MAVEN_OPTS",
                 "-XX:TieredStopAtLevel=1");
-        assumeTrue(
+        Prerequisite.require(
                 Shell.run("git cat-file -t $COMMIT || true", variables).strip().equals("commit"),
                 "Commit " + commit + " is not in this checkout. Run: git fetch --unshallow");
         FileUtils.deleteDirectory(home.toFile());
@@ -62,7 +61,7 @@ enum ReleasedBuild {
                 git archive $COMMIT | tar xm -C "$TARGET"
                 cd "$TARGET"
                 unset MAVEN_PROJECTBASEDIR
-                mvn -B -q -Dmaven.repo.local="$REPOSITORY" -Dquick -Dmaven.test.skip -Dlibrary.skip -pl $MODULES -am package
+                mvn -B -q -Dmaven.repo.local="$REPOSITORY" -Dquick -Dmaven.test.skip -Dlibrary.skip -Dexec.skip -pl $MODULES -am package
                 touch built""", variables);
     }
 }

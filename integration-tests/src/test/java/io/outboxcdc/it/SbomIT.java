@@ -19,7 +19,6 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 /** What would break: a bill of materials that leaves out what an archive holds, and with it the faults that are known of it. */
 class SbomIT {
@@ -87,7 +86,7 @@ class SbomIT {
 
     private static List<Component> bill(Path folder, String name) throws IOException {
         Path file = folder.resolve(name + "-" + TestHome.projectVersion() + ".cdx.json");
-        assumeThat(file).as("made by a build without -Dquick").exists();
+        Prerequisite.require(Files.exists(file), file + " is missing. Build without -Dquick.");
         JsonNode bill = JSON.readTree(file.toFile());
         List<Component> components = new ArrayList<>();
         for (JsonNode component : bill.path("components")) {

@@ -18,7 +18,7 @@ public final class TestHome {
         return System.getProperty("outbox.version");
     }
 
-    /** What the programs report, as opposed to the version in file names. */
+    /** What the programs report. */
     public static String productVersion() {
         return new OutboxConverter().version();
     }

@@ -1,10 +1,14 @@
 package io.outboxcdc.router;
 
+import java.util.Locale;
+import java.util.ResourceBundle;
+
 /** The version that Connect's plugin list and {@code outboxctl --version} show. */
 final class RouterVersion {
 
-    /** Independent of the Maven version, which users' builds and scripts name in coordinates and archive paths. */
-    static final String VALUE = "0.3.0-SNAPSHOT";
+    /** The Maven version. It comes from a resource, because shading replaces the manifest. */
+    static final String VALUE =
+            ResourceBundle.getBundle("io.outboxcdc.router.version", Locale.ROOT).getString("version");
 
     private RouterVersion() {}
 }

@@ -31,7 +31,7 @@ class DistributionIT {
 
         assertThat(jar.keySet().stream().filter(name -> name.endsWith(".class")))
                 .contains("io/outboxcdc/router/OutboxRouter.class")
-                .filteredOn(name -> !name.startsWith("io/outboxcdc/router/"))
+                .filteredOn(name -> !name.matches("io/outboxcdc/(router|sql/internal/task)/.*"))
                 .containsExactlyInAnyOrder(
                         "org/apache/kafka/common/metrics/Monitorable.class",
                         "org/apache/kafka/common/metrics/PluginMetrics.class");

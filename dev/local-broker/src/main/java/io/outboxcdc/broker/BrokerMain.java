@@ -11,7 +11,7 @@ public final class BrokerMain {
 
     /**
      * Version 1 is safe with Debezium's own connector class too ({@code docs/concepts/design-choices.md#kafka-transactions}).
-     * The long test profiles select Kafka's default, 2.
+     * The integration tests select Kafka's default, 2.
      */
     private static final String TRANSACTIONS =
             "transaction.version=" + System.getenv().getOrDefault("LOCAL_BROKER_TRANSACTION_VERSION", "1");

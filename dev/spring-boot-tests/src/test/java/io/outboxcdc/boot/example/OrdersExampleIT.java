@@ -52,16 +52,6 @@ class OrdersExampleIT {
         verify(copy);
     }
 
-    @Test
-    void theReleasedExamplePassesItsTestsUnchanged(@TempDir Path folder) throws Exception {
-        String extract = "git -C \"$0\" archive baea5e3:examples/spring-boot-orders | tar -x";
-        try (Program git = Program.start(folder, Map.of(), "bash", "-o", "pipefail", "-c", extract, HOME.toString())) {
-            git.assertSucceeds();
-        }
-
-        verify(folder);
-    }
-
     private static void verify(Path project) throws Exception {
         try (Program maven = Program.start(
                 project,

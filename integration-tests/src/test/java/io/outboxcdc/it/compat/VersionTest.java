@@ -1,0 +1,45 @@
+package io.outboxcdc.it.compat;
+
+import io.outboxcdc.it.TestHome;
+import org.apache.commons.io.FileUtils;
+import org.junit.jupiter.api.Test;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: a release whose programs, manual or example name another version. */
+class VersionTest {
+
+    private static final Pattern NAMED = Pattern.compile(
+            "(?:smt-outbox-router-|outbox-cdc-|io\\.outboxcdc:[\\w-]+:|<outbox\\.version>|>outbox-[\\w-]+</artifactId>\\s*<version>)"
+                    + "(\\d+\\.\\d+\\.\\d+(?:-SNAPSHOT)?)");
+
+    @Test
+    void theProgramsReportTheMavenVersion() throws IOException {
+        assertThat(Files.readAllLines(Path.of("../.mvn/maven.config")))
+                .contains("-Drevision=" + TestHome.productVersion());
+    }
+
+    @Test
+    void theManualAndTheExampleNameThisVersion() throws IOException {
+        List<File> files = new ArrayList<>(FileUtils.listFiles(new File("../docs"), new String[] {"md"}, true));
+        files.add(new File("../README.md"));
+        files.add(new File("../examples/spring-boot-orders/pom.xml"));
+
+        List<String> named = new ArrayList<>();
+        for (File file : files) {
+            NAMED.matcher(Files.readString(file.toPath()))
+                    .results()
+                    .forEach(found -> named.add(file + ": " + found.group(1)));
+        }
+
+        assertThat(named).isNotEmpty().allMatch(found -> found.endsWith(": " + TestHome.productVersion()));
+    }
+}
