@@ -37,7 +37,10 @@ $shared$;
 DO $roles$
 DECLARE
     replication constant text := lower(coalesce(nullif(current_setting('outbox.replication', true), ''), 'on'));
-    polling constant boolean := lower(coalesce(nullif(current_setting('outbox.polling', true), ''), 'off')) = 'on';
+    polling constant boolean := lower(coalesce(nullif(current_setting('outbox.polling', true), ''), 'off')) = 'on'
+        OR EXISTS (SELECT FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE (nspname, relname, attname) = ('public', 'outbox', 'published_at') AND NOT atthasdef
+              AND relowner = to_regrole('outbox_owner'));
     slot constant text := coalesce(nullif(current_setting('outbox.slot_name', true), ''), 'outbox');
     needs_slot constant boolean := replication = 'on' AND NOT polling
         AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') = slot);

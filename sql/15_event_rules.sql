@@ -3,7 +3,8 @@
 -- The rules refuse at write time what the router could only send to the dead-letter topic, so that the application that
 -- made the mistake sees it, in words that say what to do. 20_outbox.sql makes them the check of the outbox.
 --
--- This script also prepares the schema, because it is the first to create objects there.
+-- Because this script is the first to create objects, it also prepares the schema and creates outbox_schema_version,
+-- where the scripts record their version and settings.
 --
 -- Settings: none; the limits are arguments.
 
@@ -32,6 +33,7 @@ BEGIN
         ('public.outbox_upkeep', 'only_row'), ('public.outbox_retention_mark', 'only_row'),
         ('public.outbox_partition', 'sealed_lsn'), ('public.outbox_shard', 'leased_until'),
         ('public.outbox_relay', 'alive_until'), ('public.outbox_kept_row', 'kept_at'),
+        ('public.outbox_schema_version', 'given'),
         ('public.outbox_large_row', 'row_xmin'), ('public.outbox_letter_scan', 'next_offset')) AS internal (name, marker)
     WHERE to_regclass(name) IS NOT NULL
       AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass(name) AND attname = marker);
@@ -56,6 +58,7 @@ DECLARE
     item record;
     revoked text;
 BEGIN
+    -- Versioned installation. outboxctl looks for these words: scripts before 0.4.0 remove them and record no version.
     FOR item IN
         SELECT format('TABLE %s', oid::regclass) AS name, 'r' AS kind, relowner AS owner, relacl AS acl
         FROM pg_class WHERE oid = ANY (tables::regclass[])
@@ -199,5 +202,91 @@ GRANT EXECUTE ON FUNCTION public.outbox_refuse(text, text),
 
 CALL public.outbox_adopt('{}', ARRAY['public.outbox_adopt(text[], text[])', 'public.outbox_refuse(text, text)',
     'public.outbox_event_is_legal(text, text, text, anyelement, jsonb, int, int, boolean)']);
+
+CREATE TABLE IF NOT EXISTS public.outbox_schema_version (
+    script     text        PRIMARY KEY,
+    version    text        NOT NULL,
+    settings   jsonb       NOT NULL, -- in effect after the script
+    given      jsonb       NOT NULL, -- passed to this run; only those that the catalog cannot always show
+    applied_at timestamptz NOT NULL DEFAULT clock_timestamp(),
+    applied_by name        NOT NULL DEFAULT session_user
+);
+COMMENT ON TABLE public.outbox_schema_version IS 'The version and settings with which each script was last applied.';
+
+-- Completes the recorded settings from the catalog. The catalog takes precedence, because releases before 0.4.0 recorded
+-- nothing, and because operators also change slots and optional objects without the scripts.
+-- outboxctl schema runs the same query, which it finds by its dollar-quote tag.
+CREATE OR REPLACE FUNCTION public.outbox_read_settings(recorded jsonb, OUT settings jsonb)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $read$
+BEGIN
+    settings := recorded;
+    IF to_regclass('public.outbox_slot') IS NULL THEN
+        RETURN;
+    END IF;
+    EXECUTE $settings$
+        SELECT recorded || jsonb_strip_nulls(jsonb_build_object(
+            'payload_type', (SELECT atttypid::regtype::text FROM pg_attribute WHERE attrelid = t.oid AND attname = 'payload'),
+            -- The check contains only the prefix's length, which is all that the scripts need.
+            'topic_prefix', CASE WHEN length(prefix) = 249 - limits[1]::int THEN prefix ELSE repeat('x', 249 - limits[1]::int) END,
+            'max_record_bytes', limits[2],
+            'allow_null_payload', CASE limits[3] WHEN 'true' THEN 'on' WHEN 'false' THEN 'off' END,
+            'slot_name', slot.name,
+            'publication_name', regexp_replace(slot.publication_name, '_[0-9]+_of_[0-9]+$', ''),
+            'publish_created_at', (SELECT CASE jsonb_typeof(to_jsonb(r) -> 'prattrs') WHEN 'null' THEN 'on' WHEN 'array' THEN
+                    CASE WHEN to_jsonb(r) -> 'prattrs' @> to_jsonb(attnum) THEN 'on' ELSE 'off' END END
+                FROM pg_publication_rel r JOIN pg_publication p ON p.oid = prpubid JOIN pg_attribute ON attrelid = prrelid
+                WHERE prrelid = t.oid AND pubname = slot.publication_name AND attname = 'created_at'),
+            'replication', CASE WHEN slot.name IS NULL AND EXISTS (SELECT FROM aclexplode(t.relacl)
+                WHERE grantee = to_regrole('outbox_writer') AND privilege_type = 'INSERT') THEN 'off' ELSE 'on' END,
+            'table_free', CASE WHEN emit.oid IS NULL THEN 'off' ELSE 'on' END,
+            'message_prefix', (SELECT replace(replace(literal, repeat('''', 2), ''''), repeat(chr(92), 2), chr(92))
+                FROM substring(emit.prosrc FROM 'emit_message[(]true, E{0,1}''(.*)'', content[)]') AS literal),
+            'max_message_bytes', substring(emit.prosrc FROM 'octet_length[(]content[)] > ([0-9]+)'),
+            'polling', CASE WHEN t.relkind = 'r' AND to_regclass('public.outbox_shard') IS NOT NULL
+                AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = t.oid AND attname = 'published_at') THEN 'on' ELSE 'off' END,
+            'polling_notify', CASE WHEN EXISTS (SELECT FROM pg_trigger WHERE tgrelid = t.oid AND tgname = 'outbox_wake_relays') THEN 'on'
+                WHEN EXISTS (SELECT FROM aclexplode(t.relacl) WHERE grantee = to_regrole('outbox_relay')) THEN 'off' END))
+        FROM (SELECT $1::jsonb AS recorded, '{}'::jsonb AS defaults) AS arguments
+        CROSS JOIN coalesce(recorded ->> 'topic_prefix', 'outbox.event.') AS prefix
+        LEFT JOIN pg_class t ON t.oid = to_regclass('public.outbox')
+        LEFT JOIN pg_constraint c ON conrelid = t.oid AND conname = 'outbox_event_legal'
+        LEFT JOIN regexp_match(pg_get_constraintdef(c.oid), 'headers, ([0-9]+), ([0-9]+), (true|false)') AS limits ON true
+        LEFT JOIN pg_proc emit ON emit.oid = to_regprocedure('public.outbox_emit(text, text, text, jsonb, jsonb, uuid)')
+        -- Of several registered slots, prefer the one with the default name, then the oldest.
+        LEFT JOIN LATERAL (
+            SELECT name, publication_name FROM public.outbox_slot, regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') AS name
+            ORDER BY name <> coalesce(defaults ->> 'slot_name', 'outbox'), registered_at, slot_name LIMIT 1) AS slot ON true
+    $settings$ INTO settings USING recorded;
+END
+$read$;
+
+-- The values that the later scripts use for omitted settings. Those scripts check that this function and outbox_record_script
+-- are available, because each can also be applied alone, to an older installation or by another role.
+CREATE OR REPLACE FUNCTION public.outbox_installed_settings() RETURNS jsonb
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $installed$
+    SELECT public.outbox_read_settings(coalesce(
+            (SELECT settings FROM public.outbox_schema_version ORDER BY applied_at DESC LIMIT 1), '{}'))
+        -- To drop a column, operators pass this setting once and then reapply the same script without it.
+        - ARRAY(SELECT 'publish_created_at' FROM public.outbox_schema_version
+            WHERE version = '0.4.0' AND given ->> 'publish_created_at' IS NOT NULL)
+$installed$;
+
+CREATE OR REPLACE PROCEDURE public.outbox_record_script(script text, version text, given jsonb DEFAULT '{}')
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $record$
+    INSERT INTO public.outbox_schema_version (script, version, settings, given)
+    SELECT $1, $2, public.outbox_read_settings(public.outbox_installed_settings() || passed), passed
+    FROM (SELECT coalesce(jsonb_object_agg(key, value), '{}') AS passed FROM jsonb_each_text($3) WHERE value <> '') AS run
+    ON CONFLICT (script) DO UPDATE SET version = excluded.version, settings = excluded.settings, given = excluded.given,
+        applied_at = excluded.applied_at, applied_by = excluded.applied_by
+$record$;
+
+CALL public.outbox_adopt(ARRAY['public.outbox_schema_version'], ARRAY['public.outbox_read_settings(jsonb)',
+    'public.outbox_installed_settings()', 'public.outbox_record_script(text, text, jsonb)']);
+REVOKE ALL ON ROUTINE public.outbox_read_settings(jsonb), public.outbox_installed_settings(),
+    public.outbox_record_script(text, text, jsonb) FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION public.outbox_read_settings(jsonb), public.outbox_installed_settings() TO outbox_cdc; -- for 40_slot.sql
+GRANT SELECT ON public.outbox_schema_version TO outbox_cdc, outbox_monitor;
+
+CALL public.outbox_record_script('15_event_rules.sql', '0.4.0');
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

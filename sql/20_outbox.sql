@@ -20,6 +20,15 @@
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
 DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
+-- An omitted setting keeps its installed value. See 15_event_rules.sql.
+DO $$ BEGIN
+    PERFORM set_config('outbox_script.installed', '{}', false);
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
+        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+    END IF;
+END $$;
+
 DO $outbox$
 DECLARE
     payload_type text := coalesce(nullif(current_setting('outbox.payload_type', true), ''), 'jsonb');
@@ -135,9 +144,10 @@ REVOKE ALL ON FUNCTION public.outbox_lock() FROM PUBLIC;
 
 DO $constraints$
 DECLARE
-    max_setting text := coalesce(nullif(current_setting('outbox.max_record_bytes', true), ''), '1000000');
-    prefix text := coalesce(nullif(current_setting('outbox.topic_prefix', true), ''), 'outbox.event.');
-    allow_null_setting text := coalesce(nullif(current_setting('outbox.allow_null_payload', true), ''), 'off');
+    installed constant jsonb := current_setting('outbox_script.installed');
+    max_setting text := coalesce(nullif(current_setting('outbox.max_record_bytes', true), ''), installed ->> 'max_record_bytes', '1000000');
+    prefix text := coalesce(nullif(current_setting('outbox.topic_prefix', true), ''), installed ->> 'topic_prefix', 'outbox.event.');
+    allow_null_setting text := coalesce(nullif(current_setting('outbox.allow_null_payload', true), ''), installed ->> 'allow_null_payload', 'off');
     nullable record;
     arguments text;
     existing text;
@@ -307,5 +317,14 @@ COMMENT ON COLUMN public.outbox_slot.membership_oid IS
 COMMENT ON COLUMN public.outbox_slot.delivered_lsn IS
     'How far the connector had delivered when it last started or stopped. Void unless delivered_at is after registered_at.';
 COMMENT ON TABLE public.outbox_slot_log IS 'Audit log of outboxctl slot operations.';
+
+-- Record the version last, so that an interrupted script does not count as applied.
+DO $$ BEGIN
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
+        CALL public.outbox_record_script('20_outbox.sql', '0.4.0', jsonb_build_object(
+            'topic_prefix', current_setting('outbox.topic_prefix', true)));
+    END IF;
+END $$;
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

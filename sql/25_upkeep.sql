@@ -455,4 +455,12 @@ GRANT SELECT ON public.outbox_upkeep, public.outbox_kept_row TO outbox_monitor;
 -- Now rather than at the next maintenance, so that rows written after an upgrade do not wait.
 DO $$ BEGIN PERFORM public.outbox_look_at_columns(); END $$;
 
+-- Record the version last, so that an interrupted script does not count as applied.
+DO $$ BEGIN
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
+        CALL public.outbox_record_script('25_upkeep.sql', '0.4.0');
+    END IF;
+END $$;
+
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -75,4 +75,12 @@ $maintain$;
 CALL public.outbox_adopt('{}', ARRAY['public.outbox_maintain()']);
 REVOKE ALL ON PROCEDURE public.outbox_maintain() FROM PUBLIC;
 
+-- Record the version last, so that an interrupted script does not count as applied.
+DO $$ BEGIN
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
+        CALL public.outbox_record_script('27_maintain.sql', '0.4.0');
+    END IF;
+END $$;
+
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -25,10 +25,20 @@
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
 DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
+-- An omitted setting keeps its installed value. See 15_event_rules.sql.
+DO $$ BEGIN
+    PERFORM set_config('outbox_script.installed', '{}', false);
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
+        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+    END IF;
+END $$;
+
 DO $publication$
 DECLARE
-    publication text := coalesce(nullif(current_setting('outbox.publication_name', true), ''), 'outbox');
-    created_at_setting text := coalesce(nullif(current_setting('outbox.publish_created_at', true), ''), 'off');
+    installed_settings constant jsonb := current_setting('outbox_script.installed');
+    publication text := coalesce(nullif(current_setting('outbox.publication_name', true), ''), installed_settings ->> 'publication_name', 'outbox');
+    created_at_setting text := coalesce(nullif(current_setting('outbox.publish_created_at', true), ''), installed_settings ->> 'publish_created_at', 'off');
     has_column_lists constant boolean := current_setting('server_version_num')::int >= 150000;
     outbox_table constant regclass := to_regclass('public.outbox');
     existing record;
@@ -95,7 +105,7 @@ BEGIN
             THEN 'An earlier change is unfinished. Apply migrations/reshard_2_retire.sql.'
         WHEN shards = 1 THEN NULL
         WHEN NOT has_column_lists THEN 'Row filters need PostgreSQL 15 or newer.'
-        WHEN base <> coalesce(nullif(current_setting('outbox.slot_name', true), ''), 'outbox') OR length(base) > 54
+        WHEN base <> coalesce(nullif(current_setting('outbox.slot_name', true), ''), installed_settings ->> 'slot_name', 'outbox') OR length(base) > 54
             THEN 'outbox.slot_name and outbox.publication_name must be equal, with at most 54 characters.'
         WHEN lower(current_setting('outbox.table_free', true)) = 'on' OR to_regproc('public.outbox_emit') IS NOT NULL
             THEN 'Every shard would deliver each table-free event. Turn outbox.table_free off and drop public.outbox_emit.'
@@ -274,5 +284,16 @@ EXCEPTION WHEN insufficient_privilege THEN
         USING DETAIL = SQLERRM;
 END
 $guard$;
+
+-- Record the version last, so that an interrupted script does not count as applied.
+DO $$ BEGIN
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE'))
+            AND lower(current_setting('outbox.replication', true)) IS DISTINCT FROM 'off' THEN
+        CALL public.outbox_record_script('30_publication.sql', '0.4.0', jsonb_build_object(
+            'publication_name', current_setting('outbox.publication_name', true),
+            'publish_created_at', current_setting('outbox.publish_created_at', true)));
+    END IF;
+END $$;
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

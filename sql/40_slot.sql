@@ -18,11 +18,21 @@
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
 DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
+-- An omitted setting keeps its installed value. See 15_event_rules.sql.
+DO $$ BEGIN
+    PERFORM set_config('outbox_script.installed', '{}', false);
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
+        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+    END IF;
+END $$;
+
 DO $slot$
 DECLARE
-    slot text := coalesce(nullif(current_setting('outbox.slot_name', true), ''), 'outbox');
-    publication text := coalesce(nullif(current_setting('outbox.publication_name', true), ''), 'outbox');
-    failover_setting text := coalesce(nullif(current_setting('outbox.slot_failover', true), ''), 'on');
+    installed constant jsonb := current_setting('outbox_script.installed');
+    slot text := coalesce(nullif(current_setting('outbox.slot_name', true), ''), installed ->> 'slot_name', 'outbox');
+    publication text := coalesce(nullif(current_setting('outbox.publication_name', true), ''), installed ->> 'publication_name', 'outbox');
+    failover_setting text := coalesce(nullif(current_setting('outbox.slot_failover', true), ''), installed ->> 'slot_failover', 'on');
     has_failover constant boolean := current_setting('server_version_num')::int >= 170000;
     existing record;
     problem text;

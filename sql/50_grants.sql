@@ -16,10 +16,20 @@
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
 DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
+-- An omitted setting keeps its installed value. See 15_event_rules.sql.
+DO $$ BEGIN
+    PERFORM set_config('outbox_script.installed', '{}', false);
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
+        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+    END IF;
+END $$;
+
 DO $register$
 DECLARE
-    slot text := coalesce(nullif(current_setting('outbox.slot_name', true), ''), 'outbox');
-    publication text := coalesce(nullif(current_setting('outbox.publication_name', true), ''), 'outbox');
+    installed constant jsonb := current_setting('outbox_script.installed');
+    slot text := coalesce(nullif(current_setting('outbox.slot_name', true), ''), installed ->> 'slot_name', 'outbox');
+    publication text := coalesce(nullif(current_setting('outbox.publication_name', true), ''), installed ->> 'publication_name', 'outbox');
     existing record;
     problem text;
 BEGIN
@@ -62,5 +72,14 @@ $register$;
 GRANT SELECT ON public.outbox_slot TO outbox_cdc, outbox_monitor;
 GRANT INSERT ON public.outbox TO outbox_writer;
 GRANT SELECT (id, aggregate_type, aggregate_id, created_at, xmin, xmax, cmin) ON public.outbox TO outbox_monitor;
+
+-- Record the version last, so that an interrupted script does not count as applied.
+DO $$ BEGIN
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
+        CALL public.outbox_record_script('50_grants.sql', '0.4.0', jsonb_build_object(
+            'slot_failover', current_setting('outbox.slot_failover', true)));
+    END IF;
+END $$;
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -82,4 +82,12 @@ GRANT SELECT, INSERT ON public.outbox_hold_schema TO outbox_cdc;
 GRANT SELECT ON public.outbox_hold_decision TO outbox_cdc;
 GRANT SELECT ON public.outbox_waiting TO outbox_cdc, outbox_monitor;
 
+-- Record the version last, so that an interrupted script does not count as applied.
+DO $$ BEGIN
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
+        CALL public.outbox_record_script('55_holds.sql', '0.4.0');
+    END IF;
+END $$;
+
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -1,5 +1,5 @@
 -- 60  Events without a table: a function that emits them as logical messages. PostgreSQL 14 to 18. May be applied again at
--- any time. Does nothing unless the setting outbox.table_free is on.
+-- any time. Does nothing unless the setting outbox.table_free is on or the function is already installed.
 --
 -- Any caller of pg_logical_emit_message could publish, so EXECUTE on it is revoked from PUBLIC and granted to
 -- outbox_writer, outbox_cdc (for the heartbeat) and outbox_monitor. Applications call public.outbox_emit, which applies
@@ -20,12 +20,22 @@
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
 DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
+-- An omitted setting keeps its installed value. See 15_event_rules.sql.
+DO $$ BEGIN
+    PERFORM set_config('outbox_script.installed', '{}', false);
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
+        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+    END IF;
+END $$;
+
 DO $table_free$
 DECLARE
-    table_free text := lower(coalesce(nullif(current_setting('outbox.table_free', true), ''), 'off'));
-    prefix text := coalesce(nullif(current_setting('outbox.message_prefix', true), ''), 'outbox');
-    max_bytes text := coalesce(nullif(current_setting('outbox.max_message_bytes', true), ''), '450000');
-    topic_prefix text := coalesce(nullif(current_setting('outbox.topic_prefix', true), ''), 'outbox.event.');
+    installed constant jsonb := current_setting('outbox_script.installed');
+    table_free text := lower(coalesce(nullif(current_setting('outbox.table_free', true), ''), installed ->> 'table_free', 'off'));
+    prefix text := coalesce(nullif(current_setting('outbox.message_prefix', true), ''), installed ->> 'message_prefix', 'outbox');
+    max_bytes text := coalesce(nullif(current_setting('outbox.max_message_bytes', true), ''), installed ->> 'max_message_bytes', '450000');
+    topic_prefix text := coalesce(nullif(current_setting('outbox.topic_prefix', true), ''), installed ->> 'topic_prefix', 'outbox.event.');
     emitter regprocedure;
 BEGIN
     IF table_free NOT IN ('on', 'off') THEN
@@ -46,10 +56,12 @@ BEGIN
             USING ERRCODE = 'object_not_in_prerequisite_state', HINT = 'Leave outbox.table_free off.';
     END IF;
 
-    -- For text and for bytea; 17 and newer have one more parameter.
+    -- The function has text and bytea variants, with one more parameter from PostgreSQL 17.
+    -- An upgrade that omits outbox.table_free leaves their privileges unchanged, and so needs no superuser.
     FOR emitter IN
         SELECT oid::regprocedure FROM pg_proc
         WHERE proname = 'pg_logical_emit_message' AND pronamespace = 'pg_catalog'::regnamespace
+          AND current_setting('outbox.table_free', true) <> ''
     LOOP
         IF NOT EXISTS (SELECT FROM pg_proc p WHERE p.oid = emitter AND pg_has_role(p.proowner, 'USAGE')) THEN
             RAISE EXCEPTION 'role % cannot revoke EXECUTE on % from PUBLIC', current_user, emitter
@@ -107,5 +119,14 @@ BEGIN
         'Emits an event as a logical message in the current transaction, and returns the event id.';
 END
 $table_free$;
+
+-- Record the version last, so that an interrupted script does not count as applied.
+DO $$ BEGIN
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE'))
+            AND lower(current_setting('outbox.table_free', true)) IS DISTINCT FROM 'off' THEN
+        CALL public.outbox_record_script('60_table_free.sql', '0.4.0');
+    END IF;
+END $$;
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -1,5 +1,5 @@
 -- 65  The outbox for the polling relay, which needs no replication slot. PostgreSQL 14 to 18. May be applied again at any
--- time. Does nothing unless the setting outbox.polling is on.
+-- time. Does nothing unless the setting outbox.polling is on or its objects are already installed.
 --
 --   outbox.seq           insert order, which is an aggregate's commit order if writers lock its row. Existing rows
 --                        are numbered in transaction order
@@ -29,11 +29,21 @@
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
 DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
+-- An omitted setting keeps its installed value. See 15_event_rules.sql.
+DO $$ BEGIN
+    PERFORM set_config('outbox_script.installed', '{}', false);
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
+        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+    END IF;
+END $$;
+
 DO $polling$
 DECLARE
-    polling text := lower(coalesce(nullif(current_setting('outbox.polling', true), ''), 'off'));
+    installed constant jsonb := current_setting('outbox_script.installed');
+    polling text := lower(coalesce(nullif(current_setting('outbox.polling', true), ''), installed ->> 'polling', 'off'));
     shards_setting text := nullif(current_setting('outbox.polling_shards', true), '');
-    wake text := lower(nullif(current_setting('outbox.polling_notify', true), ''));
+    wake text := lower(coalesce(nullif(current_setting('outbox.polling_notify', true), ''), installed ->> 'polling_notify'));
     outbox constant regclass := to_regclass('public.outbox');
     shards int;
     problem text;
@@ -174,12 +184,13 @@ $polling$;
 -- What reads, wakes and may.
 DO $access$
 DECLARE
-    wake text := lower(nullif(current_setting('outbox.polling_notify', true), ''));
+    installed constant jsonb := current_setting('outbox_script.installed');
+    wake text := lower(coalesce(nullif(current_setting('outbox.polling_notify', true), ''), installed ->> 'polling_notify'));
     shards int;
     trigger_shards text;
     existing text;
 BEGIN
-    IF lower(coalesce(nullif(current_setting('outbox.polling', true), ''), 'off')) = 'off' THEN
+    IF lower(coalesce(nullif(current_setting('outbox.polling', true), ''), installed ->> 'polling', 'off')) = 'off' THEN
         RETURN;
     END IF;
 
@@ -265,5 +276,14 @@ BEGIN
         'When the relay published the event; NULL if pending, infinity if held. If the column has a default, the relay ignores new events.';
 END
 $access$;
+
+-- Record the version last, so that an interrupted script does not count as applied.
+DO $$ BEGIN
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE'))
+            AND lower(current_setting('outbox.polling', true)) IS DISTINCT FROM 'off' THEN
+        CALL public.outbox_record_script('65_polling.sql', '0.4.0');
+    END IF;
+END $$;
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

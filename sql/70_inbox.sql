@@ -215,9 +215,11 @@ GRANT SELECT, INSERT, UPDATE, DELETE ON public.inbox_message TO inbox_consumer;
 -- Enough to count parked messages. The outbox's monitor role may not exist on a consumer's server.
 GRANT SELECT (consumer, state) ON public.inbox_message TO pg_monitor;
 
-COMMENT ON TABLE public.inbox IS
-    'Message ids claimed by each consumer, for deduplication. A claim commits together with its effect.';
 COMMENT ON TABLE public.inbox_message IS
     'Unprocessed messages: failed ones, later ones with the same key, and all in store-then-process mode.';
+
+-- outboxctl schema reads the version from this comment. It comes last, so that an interrupted script does not count as applied.
+COMMENT ON TABLE public.inbox IS
+    'Message ids claimed by each consumer, for deduplication. A claim commits together with its effect. Schema version 0.4.0.';
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -42,11 +42,19 @@ final class ScriptRenderer {
         boolean isInbox = script.name().contains("inbox");
         Matcher name = NAME.matcher(script.text());
         String text = name.replaceAll(match -> Matcher.quoteReplacement(replacement(name, names, isInbox)));
-        text = withDefault(text, "outbox.slot_name", names.slot());
-        text = withDefault(text, "outbox.publication_name", names.publication());
-        text = withDefault(text, "outbox.message_prefix", names.name());
-        text = withDefault(text, "outbox.topic_prefix", names.eventTopicPrefix());
+        text = withName(text, "outbox.slot_name", names.slot());
+        text = withName(text, "outbox.publication_name", names.publication());
+        text = withName(text, "outbox.message_prefix", names.name());
+        text = withName(text, "outbox.topic_prefix", names.eventTopicPrefix());
         return new SqlScript(script.name(), text);
+    }
+
+    /** A value that derives from the pipeline's name yields to the installed one. Scripts before 0.4.0 read none. */
+    private static String withName(String text, String setting, String value) {
+        String installedOr = "->> '" + setting.substring("outbox.".length()) + "', '";
+        return text.contains(installedOr)
+                ? withHeader(text.replaceAll(Pattern.quote(installedOr) + "[^']*", installedOr + value), setting, value)
+                : withDefault(text, setting, value);
     }
 
     /** Changes the default of a setting, in the code and in the script's header. A session can still override it. */
@@ -57,8 +65,11 @@ final class ScriptRenderer {
         }
         String read = "current_setting('" + setting + "', true)";
         String readOr = "coalesce(nullif(" + read + ", ''), '";
-        return text.replaceAll(Pattern.quote(readOr) + "[^']*'\\)|" + Pattern.quote(read), readOr + value + "')")
-                .replaceAll(
+        return withHeader(text.replaceAll(Pattern.quote(readOr) + "[^']*'\\)|" + Pattern.quote(read), readOr + value + "')"), setting, value);
+    }
+
+    private static String withHeader(String text, String setting, String value) {
+        return text.replaceAll(
                         "(?m)^(-- +" + Pattern.quote(setting) + " *) (\\S+) \\(default\\)",
                         "$1 " + value + " (default); standard: $2");
     }
