@@ -1,7 +1,7 @@
 -- 15  Event validation rules. PostgreSQL 14 to 18. May be applied again at any time.
 --
--- The rules refuse at write time what the router could only send to the dead-letter topic, so that the application that
--- made the mistake sees it, in words that say what to do. 20_outbox.sql makes them the check of the outbox.
+-- These rules reject, at write time, events that the router could only send to the dead-letter topic, so the application
+-- gets an error that explains the fix. 20_outbox.sql installs them as the outbox's check constraint.
 --
 -- Because this script is the first to create objects, it also prepares the schema and creates outbox_schema_version,
 -- where the scripts record their version and settings.
@@ -49,9 +49,9 @@ BEGIN
 END
 $schema$;
 
--- Gives internal tables and routines to the owner role, and closes them to roles that ALTER DEFAULT PRIVILEGES names.
--- A role that only gets SELECT keeps it: pg_dump by a backup role fails on a single unreadable table.
--- Grants to other roles stay. Each script decides for itself whether PUBLIC may execute a routine.
+-- Transfers internal tables and routines to the owner role, and revokes what ALTER DEFAULT PRIVILEGES granted on them. A
+-- role that only gets SELECT keeps it, because pg_dump by a backup role fails on a single unreadable table. Grants to other
+-- roles stay. Each script decides whether PUBLIC may execute its routines.
 CREATE OR REPLACE PROCEDURE public.outbox_adopt(tables text[], routines text[])
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $adopt$
 DECLARE
@@ -85,7 +85,7 @@ END
 $adopt$;
 REVOKE ALL ON PROCEDURE public.outbox_adopt(text[], text[]) FROM PUBLIC;
 
--- What a refused row is told. No value of payload or headers gets into the message, nor into the server's log.
+-- Raises the error for a rejected row. Payload and header values never appear in the message or the server log.
 CREATE OR REPLACE FUNCTION public.outbox_refuse(rule text, actual text) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $refuse$
 DECLARE
@@ -122,9 +122,9 @@ BEGIN
 END
 $refuse$;
 
--- One function for all rules: a check of its own for each would have to be set up anew by every INSERT statement, which
--- costs more than to evaluate it. No SET search_path for the same reason; so what takes any type is named with its schema, since a
--- function of the same name in public would be nearer.
+-- One function checks all rules, because every INSERT initializes each check constraint, which costs more than evaluating
+-- it. The function omits SET search_path, also for speed. Calls to polymorphic functions are therefore schema-qualified: a
+-- user's function with the same name and exact argument types would otherwise take precedence.
 CREATE OR REPLACE FUNCTION public.outbox_event_is_legal(aggregate_type text, aggregate_id text, event_type text,
     payload anyelement, headers jsonb, max_type_length int, max_record_bytes int, null_payload boolean) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $legal$
@@ -162,7 +162,7 @@ BEGIN
     IF char_length(aggregate_type) > max_type_length THEN
         RETURN public.outbox_refuse('outbox_aggregate_type_length', char_length(aggregate_type)::text);
     END IF;
-    -- The white space of java.lang.String.isBlank, which is what the router asks.
+    -- The whitespace characters of java.lang.String.isBlank, which the router uses for the same rule.
     IF aggregate_id COLLATE "C"
             !~ '[^\t-\r\u001c- \u1680\u2000-\u2006\u2008-\u200a\u2028\u2029\u205f\u3000]' THEN
         RETURN public.outbox_refuse('outbox_aggregate_id_not_blank', NULL);
@@ -173,15 +173,15 @@ BEGIN
     IF payload IS NULL AND NOT null_payload THEN
         RETURN public.outbox_refuse('outbox_payload_not_null', NULL);
     END IF;
-    -- Most events are so small that they need not be written as text to know that. Only numbers of ten thousand digits
-    -- and more are longer as text by more than the factor that is left. What another table has compressed says nothing.
+    -- Skip the conversion to text if the stored size is under 1/500 of the limit. Only JSON numbers with 10,000 or more
+    -- digits expand by a larger factor. A compressed value, copied from another table, is always measured.
     bytes := octet_length(aggregate_id) + coalesce(octet_length(event_type), 0);
     IF bytes + coalesce(pg_catalog.pg_column_size(payload), 0) + coalesce(pg_catalog.pg_column_size(headers), 0)
                 > max_record_bytes / 500
             OR pg_catalog.pg_column_compression(payload) IS NOT NULL
             OR pg_catalog.pg_column_compression(headers) IS NOT NULL THEN
-        -- As the router counts, and never less: a header takes 10 bytes beside name and value, which the JSON around
-        -- short ones does not have; the headers id and eventType take 67 beside their variable text.
+        -- Never count less than the router does. It adds 10 bytes per header, more than the JSON punctuation, so headers
+        -- count twice. The id and eventType headers take 67 bytes plus their variable text.
         bytes := bytes + 67 + coalesce(2 * octet_length(headers::text), 0);
         IF pg_catalog.pg_typeof(payload)::oid = 'bytea'::regtype::oid THEN
             bytes := bytes + coalesce(octet_length(payload), 0);
@@ -196,7 +196,7 @@ BEGIN
 END
 $legal$;
 
--- Whoever inserts evaluates the check.
+-- A check constraint runs with the privileges of the inserting role.
 GRANT EXECUTE ON FUNCTION public.outbox_refuse(text, text),
     public.outbox_event_is_legal(text, text, text, anyelement, jsonb, int, int, boolean) TO PUBLIC;
 

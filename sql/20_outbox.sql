@@ -53,8 +53,8 @@ BEGIN
         END IF;
         RETURN;
     END IF;
-    -- Not now(): when events are sent again, only created_at tells in which order one statement wrote them.
-    -- A primary key of a partitioned table has the columns that it is partitioned by.
+    -- created_at uses clock_timestamp(), not now(), because a replay needs it to order the rows of one statement. A
+    -- partitioned table's primary key must include the partition key.
     EXECUTE format('CREATE TABLE public.outbox (
         id             uuid        NOT NULL DEFAULT gen_random_uuid(),
         aggregate_type text        NOT NULL,
@@ -67,17 +67,17 @@ BEGIN
         CASE WHEN coalesce(partition_by, 'none') = 'none' THEN '(id))'
             ELSE '(id, created_at)) PARTITION BY RANGE (created_at)' END);
     IF coalesce(partition_by, 'none') = 'none' THEN
-        -- Old rows are deleted by it.
+        -- Retention finds expired rows through this index.
         CREATE INDEX outbox_created_at ON public.outbox (created_at);
     END IF;
-    -- The settings of upkeep outlast an outbox that was dropped.
+    -- If the outbox was dropped and is being recreated, its maintenance settings still exist and must match.
     IF to_regclass('public.outbox_upkeep') IS NOT NULL THEN
         EXECUTE 'UPDATE public.outbox_upkeep SET partition_by = $1' USING nullif(partition_by, 'none');
     END IF;
 END
 $outbox$;
 
--- All that is wrong with an outbox that was there before, in one error.
+-- Validate an existing outbox table, and report all problems in one error.
 DO $shape$
 DECLARE
     payload_type text := nullif(current_setting('outbox.payload_type', true), '');
@@ -119,8 +119,9 @@ BEGIN
 END
 $shape$;
 
--- Has the outbox to itself until the transaction ends. An ALTER alone would wait for everybody who has the table open, a long
--- pg_dump too, and all writers would wait behind it. This lets them through after a moment and tries again.
+-- Locks the outbox exclusively until the transaction ends. A plain ALTER TABLE would wait for every transaction that uses
+-- the table, including a long pg_dump, and block all writers meanwhile. This function waits 50 ms, lets writers proceed, and
+-- retries.
 CREATE OR REPLACE FUNCTION public.outbox_lock() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET lock_timeout = '50ms' AS $lock$
 DECLARE
@@ -165,7 +166,7 @@ BEGIN
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Use 1 to 200 characters from a-z A-Z 0-9 . _ and -.';
     END IF;
 
-    -- Each ALTER only where it is needed.
+    -- ALTER TABLE blocks writers, so each one runs only if something must change.
     FOR nullable IN
         SELECT attname AS name FROM pg_attribute
         WHERE attrelid = 'public.outbox'::regclass AND NOT attnotnull
@@ -190,7 +191,7 @@ BEGIN
         CASE lower(allow_null_setting) WHEN 'on' THEN 'true' ELSE 'false' END);
     IF existing IS NULL OR position(arguments IN existing) = 0 THEN
         PERFORM public.outbox_lock();
-        -- 65_polling.sql has excepted the relay.
+        -- Keep the exemption for the relay's role, if 65_polling.sql has added it.
         EXECUTE format('ALTER TABLE public.outbox %s ADD CONSTRAINT outbox_event_legal CHECK (%s'
             'public.outbox_event_is_legal(aggregate_type, aggregate_id, event_type, payload, %s) %s',
             CASE WHEN existing IS NOT NULL THEN 'DROP CONSTRAINT outbox_event_legal,' END,
@@ -238,7 +239,7 @@ ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS owes_events boolean NOT 
     ADD COLUMN IF NOT EXISTS delivered_lsn pg_lsn,
     ADD COLUMN IF NOT EXISTS delivered_at timestamptz;
 
--- What operators did to slots by outboxctl slot. A row is written before the deed.
+-- Audit log of outboxctl slot. Each row is written before its operation runs.
 CREATE TABLE IF NOT EXISTS public.outbox_slot_log (
     logged_at   timestamptz NOT NULL DEFAULT clock_timestamp(),
     logged_by   name        NOT NULL DEFAULT session_user,
@@ -277,7 +278,7 @@ $ownership$;
 
 CALL public.outbox_adopt(ARRAY['public.outbox_slot', 'public.outbox_slot_log'], ARRAY['public.outbox_lock()']);
 
--- Reported, not revoked: an application may depend on them.
+-- Report other roles' privileges on the outbox. They are not revoked, because an application may depend on them.
 DO $grantees$
 DECLARE
     grantees text;

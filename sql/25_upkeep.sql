@@ -8,9 +8,9 @@
 --   outbox_upkeep          one row of settings; change them with UPDATE at any time
 --   outbox_retention_mark  the transaction id up to which all slots have confirmed
 --   outbox_kept_row        events with an unresolved dead letter, whose rows stay; outbox_keep_rows adds them
---   outbox_large_row       expired rows that a dead letter could omit; they stay until Kafka was checked for one
+--   outbox_large_row       expired rows too large for a dead letter; kept until the dead-letter topic has been scanned
 --   outbox_look_at_slots   marks slots that skipped events as having a replay pending
---   outbox_look_at_columns keeps rows that predate an upgrade or a column's change, also until Kafka was checked
+--   outbox_look_at_columns keeps rows that predate an upgrade or a column change, until the same scan
 --   outbox_keep_events     marks one slot in the same way, for gaps that the connector or the slot monitor detects
 --   outbox_slots_behind    explains why the slots have not confirmed a position; NULL if they have
 --   outbox_delete_old      deletes one batch of old rows from a plain outbox
@@ -56,11 +56,11 @@ DO $columns$
 BEGIN
     IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_retention_mark'::regclass AND attname = 'column_versions') THEN
         ALTER TABLE public.outbox_retention_mark
-            -- What outbox_look_at_columns last saw. column_types is NULL in a row of an earlier release.
+            -- The state at the last call of outbox_look_at_columns. column_types is NULL after an upgrade from before 0.3.0.
             ADD IF NOT EXISTS column_types oid[], ADD column_versions text, ADD IF NOT EXISTS timeline text,
-            -- A position after the last change to any column, until the slots confirm it.
+            -- A WAL position after the last column change. It is cleared when all slots have confirmed it.
             ADD columns_lsn pg_lsn,
-            -- The bounds of the rows that wait for a check of Kafka.
+            -- Rows up to these bounds are kept until the dead-letter topic has been scanned.
             ADD IF NOT EXISTS altered_xid bigint, ADD IF NOT EXISTS altered_at timestamptz, ADD IF NOT EXISTS altered_lsn pg_lsn;
     END IF;
 END
@@ -114,7 +114,7 @@ COMMENT ON TABLE public.outbox_retention_mark IS
     'All slots have confirmed every transaction with an id below confirmed_before; once they have confirmed '
     'pending_lsn, also those below pending_before.';
 
--- One upkeep at a time, from wherever it is run. The session that has the lock may take it again.
+-- Allows one maintenance run at a time, across all schedulers. The session that holds the lock can acquire it again.
 CREATE OR REPLACE FUNCTION public.outbox_upkeep_begins() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $begins$
 BEGIN
@@ -136,11 +136,14 @@ EXCEPTION WHEN OTHERS THEN
 END
 $try$;
 
--- To be called before anything is removed. A slot that was gone, or was made anew since the last look, or was moved by
--- hand, looks as if it had confirmed what it has not delivered. A new one has a count of its own; of what a slot is moved past
--- nothing is counted. After a crash the server counts anew for all, which its time tells. PostgreSQL 14 tells its counts
--- late: what was just read looks moved. And what was written while there was no publication, or before there was another one
--- of its name, or while it did not publish the inserts of the outbox under that table's name, is skipped.
+-- Marks slots that may have skipped events as having a replay pending. Call it before removing anything, because such a slot
+-- appears to have confirmed events that it never delivered. It detects these cases:
+-- - The slot is missing or lost.
+-- - The slot was recreated: its count of decoded transactions has decreased.
+-- - The slot was advanced manually: its position has moved, but that count has not.
+-- - The publication is missing, was recreated, or did not publish the outbox's inserts under the outbox's name.
+-- A crash resets all counts, so they are compared only while the statistics reset time is unchanged. PostgreSQL 14 reports
+-- counts late, which makes normal reading look like an advance, so advances are detected only from 15.
 CREATE OR REPLACE FUNCTION public.outbox_look_at_slots() RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
     WITH server AS MATERIALIZED (
@@ -157,15 +160,15 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
         outbox_oid = found.outbox_oid, membership_oid = found.membership_oid,
         owes_events = CASE
             WHEN r.owes_events OR found.skips THEN true
-            -- The slot was made anew, or moved.
+            -- The slot was recreated or advanced.
             WHEN r.counted_since = found.counted_since AND found.transactions < r.transactions THEN true
             WHEN r.counted_since = found.counted_since AND found.transactions = r.transactions
                 AND found.unread_lsn > r.unread_lsn THEN true
-            -- Oids say nothing at the first look, nor those of another server.
+            -- OIDs cannot be compared on the first run, or with those of another server.
             WHEN r.publication_oid IS NULL THEN false
             WHEN NOT coalesce(r.system_identifier = found.system_identifier, r.counted_since = found.counted_since, false)
                 THEN false
-            -- The publication was made anew, or the outbox was out of it.
+            -- The publication was recreated, or the outbox was temporarily removed from it.
             WHEN found.publication_oid <> r.publication_oid THEN true
             WHEN found.outbox_oid = r.outbox_oid AND coalesce(found.membership_oid, 0) <> r.membership_oid THEN true
             ELSE false END
@@ -174,7 +177,7 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
             CASE WHEN s.slot_name IS NULL OR s.wal_status = 'lost' OR p.pubinsert IS NOT TRUE THEN true
                 WHEN t.relkind = 'p' AND NOT p.pubviaroot THEN true
                 WHEN m.oid IS NOT NULL THEN false
-                -- Last, since the view may lock tables; it knows publications of all tables, and of a schema.
+                -- This view covers all-table and schema publications. It is checked last, because it may lock tables.
                 ELSE NOT EXISTS (SELECT FROM pg_publication_tables v
                     WHERE (v.pubname, v.schemaname, v.tablename) = (p.pubname, 'public', 'outbox')) END AS skips,
             c.total_txns AS transactions,
@@ -197,8 +200,9 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
         OR (found.outbox_oid, found.membership_oid) IS DISTINCT FROM (r.outbox_oid, r.membership_oid))
 $look$;
 
--- It can only keep: the note is taken back by whoever sends the events again, and registers the slot at another position.
--- outboxctl slot advance counts what it gives up and notes that itself, so a move that it has logged is left alone.
+-- Suspends retention for a slot with a gap. Callers cannot resume it: only a replay clears the flag, when it registers the
+-- slot at a new position. An advance logged by outboxctl slot advance is ignored, because that command counts the skipped
+-- events and sets the flag itself.
 CREATE OR REPLACE FUNCTION public.outbox_keep_events(slot name, registered pg_lsn, moved_to pg_lsn) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $keep$
 BEGIN
@@ -211,7 +215,8 @@ BEGIN
 END
 $keep$;
 
--- A publisher calls this before its position passes a dead letter. An id that is too long for the index is no row's key either.
+-- Protects the rows of dead letters from retention. The connector or relay calls this before it confirms a position after
+-- them. Ids that are too long for the index are ignored, since they cannot be an outbox row's primary key either.
 CREATE OR REPLACE FUNCTION public.outbox_keep_rows(event_ids text[]) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $rows$
     INSERT INTO public.outbox_kept_row (event_id)
@@ -219,7 +224,8 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $rows$
     ON CONFLICT (event_id) DO UPDATE SET kept_at = excluded.kept_at
 $rows$;
 
--- The connector reports the size limit of its letters. That protects letters that predate it, or whose record a failover lost.
+-- Lowers large_row_bytes to fit the connector's size limit for dead letters. This protects the rows of oversized dead
+-- letters that are missing from outbox_kept_row, because they predate this connector or a failover lost the entry.
 CREATE OR REPLACE FUNCTION public.outbox_letter_limit(bytes int) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $limit$
     UPDATE public.outbox_upkeep SET large_row_bytes = fitting FROM greatest(0, least(bytes / 10 * 9, bytes - 1000)) AS fitting
@@ -244,18 +250,20 @@ LANGUAGE sql IMMUTABLE AS $reason$
         'or predate an upgrade or a column change, and wait for outboxctl maintain with access to Connect and Kafka (outbox_large_row)'
 $reason$;
 
--- Not every publisher records its letters, so a row that a letter could omit is presumed to have one. The slots must have
--- confirmed the rows, so that any later check of Kafka finds that letter. places: the rows to measure; NULL for all.
+-- A dead letter omits an oversized payload, which leaves the row as the only copy, and not every publisher records its dead
+-- letters. This function therefore lists large rows, which are kept until the dead-letter topic has been scanned. Call it
+-- only for rows that all slots have confirmed, so that a later scan finds their dead letters. places selects the rows to
+-- measure; NULL selects all.
 CREATE OR REPLACE FUNCTION public.outbox_note_large_rows(source regclass, places tid[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $large$
 DECLARE
     large constant int := (SELECT large_row_bytes FROM public.outbox_upkeep);
 BEGIN
-    -- No compression fits that much into a row, so an empty TOAST table saves the scan.
+    -- A value over 600 kB cannot be compressed enough to stay inline, so an empty TOAST table rules out large rows.
     IF large IS NULL OR large > 600000 AND (SELECT pg_relation_size(reltoastrelid) = 0 FROM pg_class WHERE oid = source) THEN
         RETURN;
     END IF;
-    -- Escaping takes up to six bytes for one. Only compressed or long values are worth rendering.
+    -- JSON escaping expands a byte to at most six, so only compressed or long values need to be converted and measured.
     EXECUTE format('INSERT INTO public.outbox_large_row (event_id, row_xmin)
         SELECT id::text, xmin::text FROM %s AS event WHERE ($2 IS NULL OR ctid = ANY ($2)) AND CASE
             WHEN coalesce(pg_column_compression(payload), pg_column_compression(headers)) IS NULL
@@ -263,7 +271,7 @@ BEGIN
             WHEN EXISTS (SELECT FROM public.outbox_large_row l
                 WHERE l.event_id = event.id::text AND l.row_xmin = event.xmin::text) THEN false
             WHEN pg_column_size(event.*) > $1 THEN true
-            WHEN pg_typeof(payload) = ''bytea''::regtype -- hexadecimal here, Base64 in a letter
+            WHEN pg_typeof(payload) = ''bytea''::regtype -- hexadecimal here, Base64 in a dead letter
                 THEN octet_length(concat(aggregate_id, headers)) + octet_length(concat(payload)) / 3 * 2 > $1
             WHEN octet_length(payload::text) > $1 THEN true
             ELSE octet_length(to_json(concat(aggregate_id, headers, payload))::text) > $1 END
@@ -294,8 +302,9 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
         LEFT JOIN pg_replication_slots s ON s.slot_name = r.slot_name) AS registered
 $behind$;
 
--- A letter can lack a column whose enum or domain was dropped. So rows that may predate such a change are presumed to have letters,
--- until the slots have confirmed them and Kafka was checked. One entry in outbox_large_row stands for all of them.
+-- A dead letter can lack a column whose enum or domain type was dropped, which leaves the row as the only complete copy.
+-- Rows that may predate such a change are kept until all slots have confirmed them and the dead-letter topic has been
+-- scanned. One entry in outbox_large_row represents all of these rows.
 CREATE OR REPLACE FUNCTION public.outbox_look_at_columns() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $columns$
 DECLARE
@@ -313,21 +322,23 @@ BEGIN
     mark.column_types := ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = source AND atttypid >= 16384 ORDER BY 1);
     mark.timeline := coalesce(public.outbox_try_read('SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)'),
         extract(epoch FROM pg_postmaster_start_time())::text);
-    -- Shows that a column was changed, but not how: a type can come and go between two runs.
+    -- The catalog rows' xmin reveals any column change, even a type that was added and removed between two runs.
     SELECT string_agg(xmin::text, ' ' ORDER BY attnum) INTO mark.column_versions FROM pg_attribute WHERE attrelid = source AND attnum > 0;
     IF mark.column_versions IS DISTINCT FROM seen.column_versions THEN
         mark.columns_lsn := pg_current_wal_insert_lsn();
     ELSIF mark.columns_lsn IS NOT NULL AND mark.timeline = seen.timeline AND public.outbox_slots_behind(mark.columns_lsn) IS NULL THEN
-        mark.columns_lsn := NULL; -- a standby that has this also has the connector's earlier entries in outbox_kept_row
+        -- Safe across a failover: a standby that replays this update also has the earlier entries in outbox_kept_row.
+        mark.columns_lsn := NULL;
     END IF;
     suspect := CASE
-        -- Earlier releases recorded neither letters nor types.
+        -- Releases before 0.3.0 recorded neither dead letters nor column types.
         WHEN seen.column_types IS NULL THEN true
         WHEN seen.timeline IS NULL THEN EXISTS (SELECT FROM pg_replication_slots WHERE database = current_database())
         WHEN mark.timeline <> seen.timeline AND mark.columns_lsn IS NOT NULL THEN true
         ELSE NOT mark.column_types @> seen.column_types END;
     IF suspect THEN
-        -- An UPDATE or a restore gives a row a new transaction id. The cap keeps one wrong date from stopping retention.
+        -- Bound the rows by time as well, because an UPDATE or a restore gives a row a new transaction id. The one-day cap
+        -- prevents a single future date from stopping retention.
         SELECT least(created_at, now() + interval '1 day') INTO newest FROM public.outbox ORDER BY created_at DESC LIMIT 1;
         IF to_regclass('public.outbox_partition') IS NOT NULL THEN
             SELECT greatest(newest, max(range_to)) INTO newest FROM public.outbox_partition
@@ -335,7 +346,7 @@ BEGIN
                 WHERE inhrelid = to_regclass(format('public.%I', partition_name)) AND NOT inhdetachpending);
         END IF;
     END IF;
-    -- A position that is ahead comes from another server.
+    -- A stored position beyond the current WAL was restored from another server, and must be replaced.
     IF newest IS NOT NULL OR mark.altered_lsn > pg_current_wal_insert_lsn() THEN
         mark.altered_xid := greatest(my_xid, pg_snapshot_xmax(pg_current_snapshot())::text::bigint - 1);
         mark.altered_at := greatest(mark.altered_at, newest);
@@ -356,7 +367,8 @@ BEGIN
 END
 $columns$;
 
--- The condition for those rows, on the alias "event". Valid in the current transaction.
+-- Returns a SQL condition, on the alias "event", for the rows that outbox_look_at_columns keeps. It is valid only in the
+-- current transaction.
 CREATE OR REPLACE FUNCTION public.outbox_altered_rows() RETURNS text
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $altered$
     SELECT CASE WHEN altered_lsn IS NULL THEN 'false' ELSE format('(age(event.xmin) >= %s OR event.created_at <= %s)',
@@ -364,11 +376,11 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $altered$
     FROM public.outbox_retention_mark
 $altered$;
 
--- A row does not say where in the WAL its transaction committed. So now and then a mark is set: every transaction below
--- the oldest one that is running has ended, and its commit lies before the WAL insert position that is read after it.
--- When all slots have confirmed that position, rows of transactions below the mark are safe to go.
+-- Deletes one batch of expired, confirmed rows. A row does not record its commit position, so the function stores a mark:
+-- the oldest running transaction id, and the WAL insert position read after it. All older transactions ended before that
+-- position. When every slot has confirmed it, their rows can be deleted.
 --
--- Locks: ROW EXCLUSIVE on the table, as any DELETE; rows that somebody else has locked are left for the next batch.
+-- Locks: ROW EXCLUSIVE on the outbox, like any DELETE. Rows locked by other sessions are left for a later batch.
 CREATE OR REPLACE FUNCTION public.outbox_delete_old(OUT deleted bigint, OUT kept_because text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET jit = off AS $delete$
 DECLARE
@@ -400,7 +412,7 @@ BEGIN
     SELECT * INTO STRICT mark FROM public.outbox_retention_mark FOR UPDATE;
     my_xid := pg_current_xact_id()::text::bigint;
 
-    -- From another server, whose ids and positions mean nothing here.
+    -- Discard a mark that is in the future: it was restored from a server with other transaction ids and WAL positions.
     IF greatest(mark.confirmed_before, mark.pending_before) > my_xid
             OR mark.pending_lsn > pg_current_wal_insert_lsn() THEN
         mark := NULL;
@@ -416,8 +428,8 @@ BEGIN
     UPDATE public.outbox_retention_mark SET confirmed_before = mark.confirmed_before,
         pending_before = mark.pending_before, pending_lsn = mark.pending_lsn;
 
-    -- An id far ahead belongs to a row that is older than two thousand million transactions; one that is a little ahead was
-    -- given out after that of this transaction, and its row has hardly been read.
+    -- A very negative age means wraparound: the row is over two billion transactions old, and can be deleted. A slightly
+    -- negative age means that the row is newer than this transaction, and may not be delivered yet.
     EXECUTE format('SELECT ARRAY(SELECT ctid FROM public.outbox AS event
         WHERE created_at < $1 AND (age(xmin) < -1000000000 OR $2 - age(xmin) < $3) AND %s
         ORDER BY created_at LIMIT $4 FOR UPDATE SKIP LOCKED)', not_kept)
@@ -452,7 +464,7 @@ GRANT EXECUTE ON FUNCTION public.outbox_letter_limit(int) TO outbox_cdc;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;
 GRANT SELECT ON public.outbox_upkeep, public.outbox_kept_row TO outbox_monitor;
 
--- Now rather than at the next maintenance, so that rows written after an upgrade do not wait.
+-- Record the columns now instead of at the next maintenance run, so that rows written after an upgrade expire normally.
 DO $$ BEGIN PERFORM public.outbox_look_at_columns(); END $$;
 
 -- Record the version last, so that an interrupted script does not count as applied.

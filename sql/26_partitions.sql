@@ -46,7 +46,7 @@ COMMENT ON COLUMN public.outbox_partition.dropped_after IS 'Confirmed slot posit
 COMMENT ON COLUMN public.outbox_partition.kept_because IS
     'Why the last maintenance run did not seal or drop this expired partition.';
 
--- Up to 24 partitions that are missing. Locks: SHARE UPDATE EXCLUSIVE on the outbox, which writers do not wait for.
+-- Creates up to 24 missing partitions. Locks: SHARE UPDATE EXCLUSIVE on the outbox, which does not block writers.
 CREATE OR REPLACE FUNCTION public.outbox_make_partitions(root_name text DEFAULT 'public.outbox')
 RETURNS TABLE (made name, range_from timestamptz, range_to timestamptz)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET datestyle = 'ISO' AS $make$
@@ -62,9 +62,9 @@ BEGIN
         RETURN;
     END IF;
     step := ('1 ' || settings.partition_by)::interval;
-    -- The one before, too: created_at may be a transaction's start. Where partition_by was changed, the first new one
-    -- begins where the last old one ends. One of now that is no part of the outbox any more is made anew: while the server's
-    -- clock was ahead it was sealed, or somebody has dropped it.
+    -- Start one period back, because created_at may be a transaction's start time. After a change of partition_by, the first
+    -- new partition begins where the last old one ends. An unexpired partition that is no longer attached is recreated: it
+    -- was dropped manually, or sealed while the server's clock was ahead.
     FOR starts, range_from, range_to IN
         SELECT s, begins, ends FROM (
             SELECT s, (s + step) AT TIME ZONE 'UTC' AS ends, greatest(s AT TIME ZONE 'UTC', (
@@ -79,13 +79,13 @@ BEGIN
         ORDER BY s LIMIT 24
     LOOP
         made := 'outbox_' || to_char(starts, CASE settings.partition_by WHEN 'day' THEN 'YYYYMMDD' ELSE 'YYYYMMDD_HH24' END);
-        -- Somebody's own table may have the name, and without its partition nobody could write at that time.
+        -- Add a suffix if another table has the name, since inserts for this period would fail without a partition.
         made := (SELECT free FROM (
                 SELECT made || CASE n WHEN 0 THEN '' ELSE '_part' || n END AS free, n FROM generate_series(0, 99) AS n) AS names
             WHERE to_regclass(format('public.%I', free)) IS NULL
               AND NOT EXISTS (SELECT FROM public.outbox_partition p WHERE p.partition_name = free)
             ORDER BY n LIMIT 1);
-        -- An identity column takes its numbers from the root.
+        -- Identity values come from the parent table's sequence.
         EXECUTE format('CREATE TABLE public.%I (LIKE %s INCLUDING ALL EXCLUDING IDENTITY)', made, root);
         EXECUTE format('ALTER TABLE %s ATTACH PARTITION public.%I FOR VALUES FROM (%L) TO (%L)', root, made,
             range_from, range_to);
@@ -96,11 +96,11 @@ BEGIN
 END
 $make$;
 
--- Closes the oldest partition whose retention is over. NULL: none is due, or it is in use, or a missing or lost slot
--- forbids it, since what the slot has not delivered is sent again from the outbox.
--- The statement detaches it without a lock that writers wait for; it must run outside of a transaction. NULL: there is
--- none, outbox_detach_partition does the rest.
--- Locks: ACCESS EXCLUSIVE on this partition alone; who writes events of now does not meet it.
+-- Closes the oldest expired partition, and returns its name in "closed". That is NULL if none has expired, if it is in use,
+-- or if a slot is missing or lost, because that slot's undelivered events must be replayed from the outbox.
+-- "statement" detaches the partition without blocking writers, and must run outside a transaction. If it is NULL, calling
+-- outbox_detach_partition is enough.
+-- Locks: ACCESS EXCLUSIVE on this partition only, which does not block inserts of current events.
 CREATE OR REPLACE FUNCTION public.outbox_close_partition(OUT closed name, OUT statement text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $close$
 DECLARE
@@ -159,11 +159,11 @@ BEGIN
 END
 $close$;
 
--- Detaches a closed partition if it still has to be, and seals it.
--- Locks, if it still has to be: ACCESS EXCLUSIVE on the outbox. It is waited for no longer than lock_timeout_ms, then the
--- error is lock_not_available; once it is there, writers wait until this transaction ends.
--- To finish a concurrent detach: SHARE UPDATE EXCLUSIVE, which writers do not wait for. It waits for every query in the
--- database that began before, so it has a minute.
+-- Detaches a closed partition if it is still attached, and seals it.
+-- Locks: detaching takes ACCESS EXCLUSIVE on the outbox, which blocks writers until this transaction ends. If the lock is
+-- not granted within lock_timeout_ms, the function fails with lock_not_available.
+-- Finalizing a concurrent detach takes SHARE UPDATE EXCLUSIVE, which does not block writers. It waits for all earlier
+-- queries in the database, so its timeout is one minute.
 CREATE OR REPLACE FUNCTION public.outbox_detach_partition(closed name) RETURNS pg_lsn
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $detach$
 DECLARE
@@ -230,7 +230,8 @@ BEGIN
 END
 $reduce$;
 
--- Locks: ACCESS EXCLUSIVE on the sealed partition, which is no part of the outbox any more.
+-- Drops the sealed partitions that all slots have confirmed.
+-- Locks: ACCESS EXCLUSIVE on those partitions only, which are already detached from the outbox.
 CREATE OR REPLACE FUNCTION public.outbox_drop_partitions()
 RETURNS TABLE (sealed name, dropped boolean, reason text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $drop$
@@ -240,7 +241,7 @@ BEGIN
     PERFORM public.outbox_upkeep_begins();
     PERFORM public.outbox_look_at_slots();
     PERFORM public.outbox_look_at_columns();
-    -- From another server, whose positions mean nothing here.
+    -- A position beyond the current WAL was restored from another server. Replace it with one that the slots can reach.
     UPDATE public.outbox_partition SET sealed_lsn = pg_current_wal_insert_lsn()
     WHERE dropped_at IS NULL AND sealed_lsn > pg_current_wal_insert_lsn();
     FOR due IN
@@ -312,7 +313,7 @@ REVOKE ALL ON FUNCTION public.outbox_make_partitions(text), public.outbox_close_
     public.outbox_reduce_partition(name) FROM PUBLIC;
 GRANT SELECT ON public.outbox_partition TO outbox_monitor;
 
--- The first ones, so that the outbox can be written to.
+-- Create the initial partitions, so that the outbox accepts inserts.
 DO $first$
 DECLARE
     callers_timeout constant text := current_setting('lock_timeout');

@@ -58,10 +58,10 @@ BEGIN
             again := attempt < attempts;
             attempt := attempt % attempts + 1;
         END;
-        -- Gives up the locks before the pause.
+        -- Release the locks before sleeping.
         COMMIT;
         IF attempt > 1 THEN
-            -- The types are exact: a function of the same name in public could be nearer else.
+            -- Use exact argument types, so that a user's function with the same name cannot take precedence.
             PERFORM pg_sleep(attempt::float8 / 10::float8);
         END IF;
         IF NOT again THEN

@@ -12,7 +12,7 @@
 -- If the installing role cannot create event triggers, the script warns and continues.
 --
 -- With shards there is one publication for each, named <publication>_1_of_4 and so on, whose row filter hashes aggregate_id.
--- While their number changes, the publications that take no rows say so in their comment, which any role can read.
+-- During resharding, a comment marks each publication that receives no rows, because any role can read comments.
 --
 -- Settings (SET before this script, or see README.md):
 --   outbox.replication         as in 10_roles.sql; off skips this script
@@ -72,7 +72,7 @@ BEGIN
         RAISE EXCEPTION 'table public.outbox does not exist in database %', current_database()
             USING ERRCODE = 'undefined_table', HINT = 'Apply 20_outbox.sql first.';
     END IF;
-    -- Else 40 would make a slot again that nobody reads, which holds all WAL.
+    -- Stop here, or script 40 would create a slot that has no consumer and retains WAL indefinitely.
     IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = outbox_table AND attname = 'published_at' AND NOT atthasdef) THEN
         RAISE EXCEPTION 'the polling relay publishes public.outbox'
             USING ERRCODE = 'object_not_in_prerequisite_state',
@@ -84,7 +84,7 @@ BEGIN
         RAISE EXCEPTION 'setting outbox.shards is "%" and outbox.reshard is "%"', shards_setting, reshard
             USING ERRCODE = 'invalid_parameter_value', HINT = 'The first may be 1 to 64, the second on or off.';
     END IF;
-    -- The registry remembers a publication that was dropped. An administrator who only adds the guard may not read it.
+    -- The registry still lists dropped publications. An administrator who only adds the guard may lack SELECT on it.
     IF has_table_privilege(to_regclass('public.outbox_slot'), 'SELECT') THEN
         registered := ARRAY(SELECT publication_name FROM public.outbox_slot);
     END IF;
@@ -125,7 +125,7 @@ BEGIN
 
     FOR shard IN 1..shards LOOP
         publication := base || CASE WHEN shards > 1 THEN format('_%s_of_%s', shard, shards) ELSE '' END;
-        -- Spelled as the server prints it. Without COALESCE, a NULL would pass no shard's filter.
+        -- Written as pg_get_expr prints it, for the comparison below. Without COALESCE, a NULL would match no shard.
         row_filter := CASE WHEN preparing THEN 'false' WHEN shards > 1
             THEN format('(abs((hashtext(COALESCE(aggregate_id, %L::text)) %% %s)) = %s)', '', shards, shard - 1) END;
         SELECT * INTO existing FROM pg_publication WHERE pubname = publication;
@@ -138,7 +138,9 @@ BEGIN
             CONTINUE;
         END IF;
 
-        -- Other tables may accompany the outbox, unless its settings would rename their changes or theirs would break its deletes.
+        -- The publication may include other tables, with two exceptions. Enabling publish_via_partition_root must not change
+        -- the name under which a partitioned table is published. A row filter cannot be combined with published updates or
+        -- deletes, because PostgreSQL would then reject those statements on the outbox.
         SELECT bool_or(prrelid <> outbox_table) AND (bool_or(prrelid = outbox_table) OR publication = ANY (registered))
                 AND bool_and(prrelid IS DISTINCT FROM to_regclass('public.outbox_unpartitioned'))
                 AND (existing.pubviaroot OR bool_and(prrelid = outbox_table OR relkind <> 'p'))
@@ -147,7 +149,7 @@ BEGIN
         FROM pg_publication_rel JOIN pg_class c ON c.oid = prrelid WHERE prpubid = existing.oid;
         shared := coalesce(shared, false);
 
-        -- What cannot be altered, or what other subscribers may rely on.
+        -- Find publication contents that cannot be altered, or that other subscribers may depend on.
         SELECT string_agg(what, '; ') INTO strangers FROM (
             SELECT 'it publishes ALL TABLES' AS what WHERE existing.puballtables
             UNION ALL
@@ -207,7 +209,7 @@ BEGIN
             END IF;
             EXECUTE format('ALTER PUBLICATION %I %s TABLE %s %s %s', publication, CASE WHEN shared THEN 'ADD' ELSE 'SET' END,
                 outbox_table, wanted_list, 'WHERE (' || row_filter || ')');
-            -- Other columns make another membership, with no event in between: upkeep must not take that for a gap.
+            -- A new column list changes the OID in pg_publication_rel. Record it, so that maintenance does not report a gap.
             UPDATE public.outbox_slot
             SET membership_oid = (SELECT oid FROM pg_publication_rel WHERE prpubid = existing.oid AND prrelid = outbox_table)
             WHERE membership_oid = membership;
@@ -216,8 +218,9 @@ BEGIN
 END
 $publication$;
 
--- The function runs with the rights of whoever drops anything. So it reads nothing that takes a right, and it stays
--- with the role that may make event triggers: as its owner, outbox_owner could have a superuser run what it likes.
+-- The guard runs with the privileges of any role that drops an object, so it reads only catalogs that all roles can read.
+-- The role that creates the event trigger keeps ownership: if outbox_owner could replace the function, it could run
+-- arbitrary code as a superuser.
 DO $guard$
 DECLARE
     source constant text := $source$
@@ -226,8 +229,8 @@ DECLARE
     is_dropped boolean;
     slots text;
 BEGIN
-    -- A listed column that goes by CASCADE, with its type or by itself, takes the whole table out of the publication.
-    -- Where the table goes and the publication stays, no event can be written any more.
+    -- Dropping a published column or its type with CASCADE removes the whole table from the publication. Dropping the table
+    -- itself is allowed, because no event can be written afterwards.
     SELECT member.address_args[1], gone.publication INTO publication, is_dropped
     FROM pg_event_trigger_dropped_objects() member, LATERAL (
         SELECT bool_or(object_type = 'publication' AND address_names = member.address_args) AS publication,
@@ -238,7 +241,7 @@ BEGIN
     IF NOT FOUND OR lower(current_setting('outbox.allow_publication_drop', true)) = 'on' THEN
         RETURN;
     END IF;
-    -- The server does not know which publication a slot reads: its reader names it at each start.
+    -- Any pgoutput slot may use the publication, because clients name their publications only when they connect.
     SELECT string_agg(slot_name, ', ' ORDER BY slot_name) INTO slots
     FROM pg_replication_slots WHERE database = current_database() AND plugin = 'pgoutput';
     IF slots IS NOT NULL THEN
@@ -261,10 +264,12 @@ BEGIN
         RETURN;
     END IF;
     IF EXISTS (SELECT FROM pg_event_trigger t JOIN pg_proc f ON f.oid = t.evtfoid
-            WHERE f.oid = guard AND f.prosrc = source AND f.proowner = t.evtowner AND t.evtenabled = 'A') THEN
+            WHERE f.oid = guard AND f.proowner = t.evtowner AND t.evtenabled = 'A'
+              -- Ignore comment lines, so that an upgrade needs an administrator only if the code has changed.
+              AND regexp_replace(f.prosrc, '(?n)^ *--.*\n', '', 'g') = regexp_replace(source, '(?n)^ *--.*\n', '', 'g')) THEN
         RETURN;
     END IF;
-    -- Not replaced: that would leave a function which somebody else has put there to its owner.
+    -- Drop and recreate, because CREATE OR REPLACE would keep the owner of a function that another role created.
     IF guard IS NOT NULL THEN
         IF EXISTS (SELECT FROM pg_event_trigger WHERE evtname = 'outbox_guard_publication') THEN
             DROP EVENT TRIGGER outbox_guard_publication;
@@ -276,7 +281,7 @@ BEGIN
     CREATE EVENT TRIGGER outbox_guard_publication ON sql_drop EXECUTE FUNCTION public.outbox_guard_publication();
     -- Tools that load data set session_replication_role, which silences other triggers.
     ALTER EVENT TRIGGER outbox_guard_publication ENABLE ALWAYS;
--- Tried, not asked of pg_roles: services let administrators who are no superusers make event triggers.
+-- Catch the error instead of checking rolsuper, because managed services let other administrators create event triggers.
 EXCEPTION WHEN insufficient_privilege THEN
     RAISE WARNING 'event trigger outbox_guard_publication, which prevents dropping the publication of the outbox, is missing, '
         'disabled or out of date, and role % cannot create it. Ask a superuser or the service administrator to apply '

@@ -55,7 +55,7 @@ BEGIN
         RAISE EXCEPTION 'table public.outbox_slot does not exist in database %', current_database()
             USING ERRCODE = 'undefined_table', HINT = 'Apply 20_outbox.sql first.';
     END IF;
-    -- Once for each shard that 30_publication.sql has created, or else once.
+    -- Loop over the shards that 30_publication.sql has created, or run once if there are none.
     FOR slot, publication IN
         SELECT slot || coalesce(substr(pubname, length(publication) + 1), ''), coalesce(pubname, publication)
         FROM (SELECT) AS once LEFT JOIN pg_publication ON regexp_replace(pubname, '_[0-9]+_of_[0-9]+$', '') = publication
@@ -122,7 +122,7 @@ BEGIN
         IF writers IS NOT NULL THEN
             RAISE NOTICE 'creating slot % waits for the open transactions of pid %', slot, writers;
         END IF;
-        -- In a statement of its own: outbox_cdc, who may run this script, must not read the rows.
+        -- Check the privilege in a separate statement, because outbox_cdc may run this script and cannot read the outbox.
         IF has_table_privilege('public.outbox', 'SELECT') AND NOT EXISTS (SELECT FROM pg_publication
                 WHERE pubname = publication AND obj_description(oid, 'pg_publication') = 'resharding: prepared') THEN
             IF EXISTS (SELECT FROM public.outbox) THEN

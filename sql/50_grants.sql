@@ -37,7 +37,7 @@ BEGIN
         RAISE WARNING 'outbox.replication is off: no connector will publish the events in public.outbox';
         RETURN;
     END IF;
-    -- Once for each shard that 30_publication.sql has created, or else once.
+    -- Loop over the shards that 30_publication.sql has created, or run once if there are none.
     FOR slot, publication IN
         SELECT slot || coalesce(substr(pubname, length(publication) + 1), ''), coalesce(pubname, publication)
         FROM (SELECT) AS once LEFT JOIN pg_publication ON regexp_replace(pubname, '_[0-9]+_of_[0-9]+$', '') = publication

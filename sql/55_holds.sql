@@ -2,10 +2,10 @@
 -- PostgreSQL 14 to 18. May be applied again at any time. Needs only scripts 10 and 15, so it also suits your own outbox table.
 --
 --   outbox_waiting        view: the held events, without payloads
---   outbox_hold_decision  letters that an operator gave up; the publisher then releases their followers
+--   outbox_hold_decision  dead letters that an operator discarded; the events held after them (followers) are then released
 --
--- Only the publisher changes the other tables. The connector numbers its steps and stores the current number in its offset.
--- At each start it undoes the later steps, so these tables agree with Kafka after a crash.
+-- Only the connector or relay changes the other tables. The connector numbers its changes (steps) and stores the current
+-- number in its offset. At each start it undoes the steps after that number, so these tables agree with Kafka after a crash.
 --
 -- Settings: none.
 
@@ -22,11 +22,11 @@ BEGIN
         entry          bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
         slot_name      text        NOT NULL, -- empty for the polling relay
         hold_key       uuid        NOT NULL, -- a digest of aggregate_id, which can be too long for an index
-        aggregate_type text        NOT NULL, -- up to 255 characters; empty for a letter that holds its key under every type
+        aggregate_type text        NOT NULL, -- up to 255 characters; empty for a dead letter that holds its key under every type
         aggregate_id   text        NOT NULL,
         place          bigint      NOT NULL, -- the order among the events of one key
         event_id       text        NOT NULL,
-        source_lsn     text        NOT NULL, -- as in the letter's header
+        source_lsn     text        NOT NULL, -- as in the dead letter's header
         reason         text,                 -- of a dead letter; NULL for a follower
         held_at        timestamptz NOT NULL DEFAULT now(),
         added_step     bigint      NOT NULL,
@@ -58,7 +58,7 @@ BEGIN
         decision     bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
         event_id     text        NOT NULL,
         source_lsn   text        NOT NULL,
-        new_event_id text, -- set if the event was not given up, but redriven under this id
+        new_event_id text, -- set if the event was redriven under this id instead of discarded
         decided_at   timestamptz NOT NULL DEFAULT now()
     );
     CREATE INDEX ON public.outbox_hold_decision USING hash (event_id);

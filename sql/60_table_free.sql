@@ -94,7 +94,7 @@ BEGIN
             IF missing IS NOT NULL THEN
                 RAISE EXCEPTION 'cannot emit the event: %% is NULL', missing USING ERRCODE = 'check_violation';
             END IF;
-            -- Of any size: a message has a limit of its own.
+            -- Disable the record size rule here, because the message size is checked below.
             PERFORM public.outbox_event_is_legal(
                 aggregate_type, aggregate_id, event_type, payload, headers, %3$s, 2147483647, false);
             content := convert_to(json_build_object(
@@ -106,7 +106,8 @@ BEGIN
                           HINT = 'Store the content elsewhere and send a reference to it.';
             END IF;
             PERFORM pg_logical_emit_message(true, %2$L, content);
-            -- A message has the LSN of its end. A row written there by another subtransaction could be sent before it.
+            -- A message's LSN is its end position, which is also the LSN of the next WAL record. If that record were a row
+            -- of another subtransaction, it could be decoded first. An empty message separates the two.
             PERFORM pg_logical_emit_message(true, 'heartbeat', '');
             RETURN id;
         END

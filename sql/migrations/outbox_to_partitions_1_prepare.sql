@@ -42,7 +42,7 @@ BEGIN
     IF to_regclass('public.outbox_next') IS NULL THEN
         CREATE TABLE public.outbox_next (LIKE public.outbox INCLUDING ALL EXCLUDING INDEXES)
             PARTITION BY RANGE (created_at);
-        -- A primary key of a partitioned table has the columns that it is partitioned by.
+        -- A partitioned table's primary key must include the partition key.
         ALTER TABLE public.outbox_next ADD CONSTRAINT outbox_next_pkey PRIMARY KEY (id, created_at);
         CALL public.outbox_adopt(ARRAY['public.outbox_next'], '{}');
         UPDATE public.outbox_upkeep SET partition_by = coalesce(wanted, 'day');
@@ -57,7 +57,7 @@ BEGIN
     WHILE EXISTS (SELECT FROM public.outbox_make_partitions('public.outbox_next')) LOOP
     END LOOP;
 
-    -- Before the swap: so no row ever meets a publication that changes.
+    -- Publish the new table before the swap, so that it is published from its first row.
     FOR statement IN EXECUTE format($list$
         SELECT format('ALTER PUBLICATION %%I ADD TABLE public.outbox_next%%s%%s', p.pubname, %s, %s)
         FROM pg_publication_rel r JOIN pg_publication p ON p.oid = r.prpubid

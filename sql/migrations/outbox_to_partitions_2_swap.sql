@@ -36,7 +36,7 @@ BEGIN
                   DETAIL = 'It must exist, have partitions for a day ahead, and be in every publication of the outbox.',
                   HINT = 'Apply outbox_to_partitions_1_prepare.sql.';
     END IF;
-    -- What was changed since it was prepared, and what would stay with the old table, which is closed.
+    -- Find columns that changed since step 1, and dependent objects that would keep referring to the old, closed table.
     SELECT string_agg(difference, '; ' ORDER BY difference) INTO problems FROM (
         SELECT format('column %s is not the same in public.outbox_next', attname) AS difference
         FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
@@ -66,7 +66,7 @@ BEGIN
         EXCEPTION WHEN lock_not_available THEN
             problem := SQLERRM;
         END;
-        -- The lock went with the attempt.
+        -- The failed attempt released its locks, so writers proceed during this pause.
         PERFORM pg_sleep(least(0.05 * attempt, 1));
     END LOOP;
     IF problem IS NOT NULL THEN
@@ -83,7 +83,7 @@ BEGIN
     END IF;
     ALTER TABLE public.outbox_unpartitioned ADD CONSTRAINT outbox_sealed
         CHECK (public.outbox_refuse('outbox_sealed', created_at::text)) NOT VALID;
-    -- The rights on the table and on its columns go with the name.
+    -- Move table and column privileges from the old table to the new one.
     FOR statement IN
         SELECT format('GRANT %s %s ON public.outbox TO %s %s; REVOKE ALL ON public.outbox_unpartitioned FROM %3$s CASCADE',
             privilege_type, '(' || quote_ident(attname) || ')',

@@ -43,7 +43,7 @@ BEGIN
     PERFORM set_config('outbox.allow_publication_drop', 'on', true);
     EXECUTE 'DROP PUBLICATION ' || (SELECT string_agg(quote_ident(name), ', ') FROM unnest(retired) AS name);
     PERFORM set_config('outbox.allow_publication_drop', 'off', true);
-    -- Last, because a rollback does not undo it.
+    -- Drop the slots last, because a rollback cannot restore them.
     PERFORM pg_drop_replication_slot(slot_name) FROM pg_replication_slots
     WHERE slot_name = ANY (retired) AND database = current_database();
     RAISE NOTICE 'dropped slot and publication %', array_to_string(retired, ', ');
