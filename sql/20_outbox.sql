@@ -237,7 +237,8 @@ ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS owes_events boolean NOT 
     ADD COLUMN IF NOT EXISTS outbox_oid oid,
     ADD COLUMN IF NOT EXISTS membership_oid oid,
     ADD COLUMN IF NOT EXISTS delivered_lsn pg_lsn,
-    ADD COLUMN IF NOT EXISTS delivered_at timestamptz;
+    ADD COLUMN IF NOT EXISTS delivered_at timestamptz,
+    ADD COLUMN IF NOT EXISTS receipt jsonb;
 
 -- Audit log of outboxctl slot. Each row is written before its operation runs.
 CREATE TABLE IF NOT EXISTS public.outbox_slot_log (
@@ -295,7 +296,7 @@ $grantees$;
 
 -- 40_slot.sql reads the registry and may be run as outbox_cdc.
 GRANT SELECT ON public.outbox_slot TO outbox_cdc, outbox_monitor;
-GRANT UPDATE (unread_lsn, delivered_lsn, delivered_at) ON public.outbox_slot TO outbox_cdc;
+GRANT UPDATE (unread_lsn, delivered_lsn, delivered_at, receipt) ON public.outbox_slot TO outbox_cdc;
 GRANT SELECT ON public.outbox_slot_log TO outbox_monitor;
 GRANT INSERT, SELECT (logged_at, action, slot_name, to_lsn) ON public.outbox_slot_log TO outbox_cdc;
 
@@ -317,6 +318,9 @@ COMMENT ON COLUMN public.outbox_slot.membership_oid IS
     'OID in pg_publication_rel at the last maintenance run. A change means that table outbox_oid left the publication.';
 COMMENT ON COLUMN public.outbox_slot.delivered_lsn IS
     'How far the connector had delivered when it last started or stopped. Void unless delivered_at is after registered_at.';
+COMMENT ON COLUMN public.outbox_slot.receipt IS
+    'The connector and Kafka cluster that delivered_lsn applies to, and the offsets that Kafka acknowledged. '
+    'The connector checks that Kafka still has them.';
 COMMENT ON TABLE public.outbox_slot_log IS 'Audit log of outboxctl slot operations.';
 
 -- Record the version last, so that an interrupted script does not count as applied.

@@ -18,6 +18,8 @@
 -- The functions run with the owner's privileges. Only members of outbox_owner can call them, except that
 -- outbox_cdc and outbox_monitor can call outbox_keep_events and outbox_keep_rows, and outbox_cdc outbox_letter_limit.
 --
+-- Functions that remove events set row_security = off, so that a policy causes an error instead of hiding rows.
+--
 -- Settings: outbox.partition_by, as in 20_outbox.sql.
 
 -- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
@@ -382,7 +384,7 @@ $altered$;
 --
 -- Locks: ROW EXCLUSIVE on the outbox, like any DELETE. Rows locked by other sessions are left for a later batch.
 CREATE OR REPLACE FUNCTION public.outbox_delete_old(OUT deleted bigint, OUT kept_because text)
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET jit = off AS $delete$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET jit = off SET row_security = off AS $delete$
 DECLARE
     settings public.outbox_upkeep;
     mark public.outbox_retention_mark;

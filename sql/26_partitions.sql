@@ -16,6 +16,8 @@
 -- call them. If possible, detach with CONCURRENTLY between outbox_close_partition and outbox_detach_partition, as
 -- outboxctl does. Otherwise use the procedure in 27_maintain.sql.
 --
+-- Functions that remove events set row_security = off, so that a policy causes an error instead of hiding rows.
+--
 -- Settings: none; see outbox_upkeep.
 
 -- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
@@ -102,7 +104,7 @@ $make$;
 -- outbox_detach_partition is enough.
 -- Locks: ACCESS EXCLUSIVE on this partition only, which does not block inserts of current events.
 CREATE OR REPLACE FUNCTION public.outbox_close_partition(OUT closed name, OUT statement text)
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $close$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = off AS $close$
 DECLARE
     oldest record;
     problem text;
@@ -165,7 +167,7 @@ $close$;
 -- Finalizing a concurrent detach takes SHARE UPDATE EXCLUSIVE, which does not block writers. It waits for all earlier
 -- queries in the database, so its timeout is one minute.
 CREATE OR REPLACE FUNCTION public.outbox_detach_partition(closed name) RETURNS pg_lsn
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $detach$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = off AS $detach$
 DECLARE
     pending boolean;
     position pg_lsn;
@@ -234,7 +236,7 @@ $reduce$;
 -- Locks: ACCESS EXCLUSIVE on those partitions only, which are already detached from the outbox.
 CREATE OR REPLACE FUNCTION public.outbox_drop_partitions()
 RETURNS TABLE (sealed name, dropped boolean, reason text)
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $drop$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = off AS $drop$
 DECLARE
     due record;
 BEGIN

@@ -12,6 +12,7 @@ import io.outboxcdc.cli.inbox.InboxCommand;
 import io.outboxcdc.cli.init.InitCommand;
 import io.outboxcdc.cli.maintain.MaintainCommand;
 import io.outboxcdc.cli.replay.ReplayCommand;
+import io.outboxcdc.cli.schema.SchemaCommand;
 import io.outboxcdc.cli.slot.SlotCommand;
 import io.outboxcdc.cli.status.StatusCommand;
 import io.outboxcdc.cli.tail.TailCommand;
@@ -51,6 +52,7 @@ import java.util.regex.Pattern;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             InitCommand.class,
+            SchemaCommand.class,
             DeployCommand.class,
             DoctorCommand.class,
             StatusCommand.class,

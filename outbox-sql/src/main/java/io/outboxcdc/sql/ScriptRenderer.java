@@ -65,13 +65,16 @@ final class ScriptRenderer {
         }
         String read = "current_setting('" + setting + "', true)";
         String readOr = "coalesce(nullif(" + read + ", ''), '";
-        return withHeader(text.replaceAll(Pattern.quote(readOr) + "[^']*'\\)|" + Pattern.quote(read), readOr + value + "')"), setting, value);
+        return withHeader(
+                text.replaceAll(Pattern.quote(readOr) + "[^']*'\\)|" + Pattern.quote(read), readOr + value + "')"),
+                setting,
+                value);
     }
 
     private static String withHeader(String text, String setting, String value) {
         return text.replaceAll(
-                        "(?m)^(-- +" + Pattern.quote(setting) + " *) (\\S+) \\(default\\)",
-                        "$1 " + value + " (default); standard: $2");
+                "(?m)^(-- +" + Pattern.quote(setting) + " *) (\\S+) \\(default\\)",
+                "$1 " + value + " (default); standard: $2");
     }
 
     private static String replacement(Matcher name, PipelineNames names, boolean isInbox) {

@@ -36,7 +36,8 @@ final class ScriptSource {
             "migrations/outbox_to_partitions_1_prepare.sql",
             "migrations/outbox_to_partitions_2_swap.sql",
             "migrations/reshard_1_switch.sql",
-            "migrations/reshard_2_retire.sql");
+            "migrations/reshard_2_retire.sql",
+            "migrations/uninstall.sql");
 
     private static final Pattern NUMBERED = Pattern.compile("\\d+_\\w+\\.sql");
 

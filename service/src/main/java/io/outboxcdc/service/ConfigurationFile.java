@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  */
 public final class ConfigurationFile {
 
-    private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:([^}]*)}");
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:([^}]*?)(?::([-+])([^}]*))?}");
     private static final String UNSET_VARIABLE = " names the environment variable ";
 
     private final String name;
@@ -158,7 +158,11 @@ public final class ConfigurationFile {
         StringBuilder resolved = new StringBuilder();
         while (matcher.find()) {
             String found = environment.get(matcher.group(1));
-            if (found == null) {
+            if (matcher.group(2) != null) {
+                // As in a shell, NAME:-text yields the text if the variable is empty, and NAME:+text if it is not.
+                boolean empty = found == null || found.isEmpty();
+                found = empty == matcher.group(2).equals("-") ? matcher.group(3) : found;
+            } else if (found == null) {
                 problem(key + UNSET_VARIABLE + matcher.group(1) + ", which is not set");
             }
             matcher.appendReplacement(resolved, Matcher.quoteReplacement(found == null ? "" : found));

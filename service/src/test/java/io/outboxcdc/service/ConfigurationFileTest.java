@@ -60,6 +60,16 @@ class ConfigurationFileTest {
     }
 
     @Test
+    void aVariableCanBeOptionalAsInAShell() throws ConfigurationException {
+        Map<String, String> entries = Map.of("set", "${env:A:-x} ${env:A:+y}", "unset", "${env:B:-x}${env:B:+y}");
+
+        ConfigurationFile file = ConfigurationFile.of("file", entries, Map.of("A", "a"));
+
+        file.throwIfWrong();
+        assertThat(file.entries()).isEqualTo(Map.of("set", "a y", "unset", "x"));
+    }
+
+    @Test
     void onlyAnOverrideExcusesAnUnsetVariable() throws ConfigurationException {
         Map<String, String> entries = Map.of("url", "${env:UNSET}");
         ConfigurationFile overridden = ConfigurationFile.of("file", entries, Map.of("OUTBOX_CONNECT_URL", "worker:1"));

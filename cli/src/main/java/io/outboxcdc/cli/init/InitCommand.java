@@ -28,7 +28,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "init",
         description = {
-            "Generates SQL scripts, a connector configuration and a monitor configuration for one service.",
+            "Generates the SQL scripts and the server, worker, connector and monitor settings for one service.",
             "Roles, slot, publication and topics are named after the service, so several services can share a PostgreSQL"
                     + " server and a Connect cluster. The command only writes files."
         },
@@ -183,21 +183,23 @@ public final class InitCommand implements Callable<Integer> {
                 .getOut()
                 .printf(
                         """
-                Wrote sql/, %1$s and %2$s to %3$s.
+                Wrote sql/, schema.properties, %6$s, %7$s, %1$s and %2$s to %3$s.
                 Rows inserted into %4$s will be published to %5$s<aggregate_type>.
 
                 Next steps, in that folder:
-                1. Apply the scripts:
-                     for f in sql/[0-9]*.sql; do psql -X -v ON_ERROR_STOP=1 -d "$DATABASE_URL" -f "$f" || break; done
-                2. In psql, set the passwords and let your application write:
-                     \\password %6$s
-                     \\password %7$s
-                     GRANT %8$s TO your_application;
-                3. Set these variables on the Connect workers, or name others in %1$s:
-                     %9$sDB_HOST, %9$sDB_PORT, %9$sDB_NAME, %9$sDB_PASSWORD
-                4. Deploy the connector:
-                     outboxctl deploy %1$s --connect-url "$CONNECT_URL" --jdbc-url "$JDBC_URL"
-                5. Set the variables that %2$s names, enable retention there, and start the monitor.
+                1. Compare %6$s with your server's settings.
+                2. Export %8$sDB_HOST, %8$sDB_PORT and %8$sDB_NAME, and three new passwords:
+                     %8$sDB_PASSWORD, %8$sMONITOR_PASSWORD, %8$sMAINTENANCE_PASSWORD
+                3. Install the schema as the database's owner:
+                     outboxctl schema apply . --set-passwords --writer your_application --jdbc-url "$JDBC_URL"
+                4. Add %7$s to each Connect worker's configuration, and restart it with
+                   the plugin and the four %8$sDB_* variables.
+                5. Export CONNECT_URL and KAFKA_BOOTSTRAP_SERVERS, and deploy the connector:
+                     outboxctl deploy %1$s --jdbc-url "$JDBC_URL"
+                6. Start the monitor, which also runs retention, and check the pipeline:
+                     slot-monitor %2$s
+                     outboxctl doctor --connector %9$s --jdbc-url "$JDBC_URL"
+                For details, see docs/how-to/install-the-router.md.
 
                 A connector's role can replicate every database that it can connect to. On a shared server,
                 restrict CONNECT on each database to the roles of its service.
@@ -207,9 +209,9 @@ public final class InitCommand implements Callable<Integer> {
                         folder,
                         names.outbox(),
                         names.eventTopicPrefix(),
-                        names.role("cdc"),
-                        names.role("monitor"),
-                        names.role("writer"),
-                        pipeline.variablePrefix());
+                        ServerFiles.POSTGRES,
+                        ServerFiles.WORKER,
+                        pipeline.variablePrefix(),
+                        names.name());
     }
 }

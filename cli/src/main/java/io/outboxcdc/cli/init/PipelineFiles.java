@@ -3,6 +3,8 @@ package io.outboxcdc.cli.init;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.operations.schema.Logins;
+import io.outboxcdc.operations.schema.SchemaFile;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 
@@ -10,9 +12,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The files of one pipeline, derived from the shipped scripts and connector configurations. They contain no secrets. */
@@ -32,11 +34,8 @@ record PipelineFiles(
     /** The content of each file by relative path; {@code home} is the installation folder. */
     Map<String, String> render(Path home) throws IOException {
         SqlScripts scripts = SqlScripts.bundled().named(names);
-        if (format == EventFormat.BYTES) {
-            scripts = scripts.with("outbox.payload_type", "bytea");
-        }
-        if (shardCount.isPresent()) {
-            scripts = scripts.with("outbox.shards", shardCount.get().toString());
+        for (Map.Entry<String, String> setting : sqlSettings().entrySet()) {
+            scripts = scripts.with(setting.getKey(), setting.getValue());
         }
         Map<String, String> files = new LinkedHashMap<>();
         scripts.texts().forEach((name, text) -> files.put("sql/" + name, text));
@@ -45,14 +44,23 @@ record PipelineFiles(
             files.put(shard.connector("connector") + ".json", connector(home, shard));
         }
         files.put(MONITOR, monitor());
+        files.put(SchemaFile.NAME, new SchemaFile(names, sqlSettings()).text());
+        files.put(ServerFiles.WORKER, ServerFiles.worker(home, atLeastOnce));
+        files.put(ServerFiles.POSTGRES, ServerFiles.postgres(shards().size()));
         return files;
     }
 
-    /** Pipelines that share a worker need different variables. The shipped worker allows those starting with OUTBOX_. */
     String variablePrefix() {
-        return names.name().equals(PipelineNames.STANDARD.name())
-                ? "OUTBOX_"
-                : "OUTBOX_" + names.name().toUpperCase(Locale.ROOT).replace('-', '_') + "_";
+        return Logins.variablePrefix(names);
+    }
+
+    private Map<String, String> sqlSettings() {
+        Map<String, String> settings = new TreeMap<>();
+        if (format == EventFormat.BYTES) {
+            settings.put("outbox.payload_type", "bytea");
+        }
+        shardCount.ifPresent(count -> settings.put("outbox.shards", count.toString()));
+        return settings;
     }
 
     /** A shell pattern for the connector files. */
@@ -111,10 +119,11 @@ record PipelineFiles(
                 database.%1$s.slots=%4$s
                 %5$s
 
-                # To delete expired events, create this login, set its password, and uncomment the two lines:
+                # The monitor deletes expired events if %2$sMAINTENANCE_PASSWORD is set.
+                # outboxctl schema apply --set-passwords creates the login, as does:
                 #   CREATE ROLE %8$s LOGIN IN ROLE %9$s;
-                #database.%1$s.upkeep.user=%8$s
-                #database.%1$s.upkeep.password=${env:%2$sMAINTENANCE_PASSWORD}
+                database.%1$s.upkeep.user=${env:%2$sMAINTENANCE_PASSWORD:+%8$s}
+                database.%1$s.upkeep.password=${env:%2$sMAINTENANCE_PASSWORD:-}
                 database.%1$s.upkeep.tables=%6$s
                 database.%1$s.upkeep.inbox.table=%7$s
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.compat;
 
 import io.outboxcdc.it.TestHome;
+import io.outboxcdc.sql.SqlScripts;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,18 @@ class VersionTest {
     void theProgramsReportTheMavenVersion() throws IOException {
         assertThat(Files.readAllLines(Path.of("../.mvn/maven.config")))
                 .contains("-Drevision=" + TestHome.productVersion());
+    }
+
+    @Test
+    void theScriptsRecordThisMinorVersion() {
+        String scripts = String.join("", SqlScripts.bundled().texts().values());
+
+        assertThat(Pattern.compile("(?:'|Schema version )(\\d+\\.\\d+\\.)0")
+                        .matcher(scripts)
+                        .results()
+                        .map(found -> found.group(1)))
+                .isNotEmpty()
+                .allMatch(TestHome.productVersion()::startsWith);
     }
 
     @Test

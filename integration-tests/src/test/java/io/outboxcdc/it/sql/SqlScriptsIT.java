@@ -145,6 +145,7 @@ class SqlScriptsIT extends EachPostgresVersion {
             }
         }
 
+        SchemaRun.of(database, "status").exits(0);
         database.run(Events.INSERT);
         assertThat(database.insertsInSlot()).isEqualTo(1);
     }
@@ -164,6 +165,9 @@ class SqlScriptsIT extends EachPostgresVersion {
 
         assertThat(applied).isEqualTo(ScriptFolder.all().size());
         assertThat(database.payloadType()).isEqualTo("bytea");
+        assertThat(database.query("SELECT settings ->> 'payload_type' FROM outbox_schema_version"))
+                .contains("bytea");
+        SchemaRun.of(database, "status").exits(0);
         database.run(Events.INSERT);
         assertThat(database.insertsInSlot()).isEqualTo(1);
     }

@@ -1,0 +1,115 @@
+package io.outboxcdc.cli.schema;
+
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.console.Invocation;
+import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.schema.Logins;
+import io.outboxcdc.operations.schema.SchemaPlan;
+import io.outboxcdc.operations.schema.SchemaUpgrade;
+import io.outboxcdc.operations.schema.SchemaVersion;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+
+/** Installs or upgrades the schema. */
+@Command(
+        name = "apply",
+        description =
+                "Installs or upgrades the schema, keeping its settings. Safe to interrupt, rerun and run under load.")
+final class SchemaApplyCommand implements Callable<Integer> {
+
+    @Mixin
+    private SchemaArguments pipeline = new SchemaArguments();
+
+    @Mixin
+    private DatabaseArgument database = new DatabaseArgument();
+
+    @Mixin
+    private CommandOutput output = new CommandOutput();
+
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting from sql/README.md; repeatable.")
+    private Map<String, String> settings = new TreeMap<>();
+
+    @Option(names = "--only", paramLabel = "PART", description = "outbox, or inbox for a consumer's database.")
+    private SchemaPlan.@Nullable Part only;
+
+    @Option(
+            names = "--set-passwords",
+            description = "Create the maintenance login, and set the passwords from the variables that init lists.")
+    private boolean setPasswords;
+
+    @Option(names = "--writer", paramLabel = "ROLE", description = "Let this role write events; repeatable.")
+    private List<String> writers = new ArrayList<>();
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            description = "How long to retry a blocked script (default: 5m).")
+    private Duration wait = Duration.ofMinutes(5);
+
+    @Option(names = "--dry-run", description = "List the steps without running or validating the scripts.")
+    private boolean dryRun;
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        DatabaseAddress address = database.address();
+        try (Connection connection = address.connect(Map.of("ApplicationName", "outboxctl schema"))) {
+            SchemaUpgrade upgrade = new SchemaUpgrade(connection, wait, output::say);
+            if (!dryRun) {
+                upgrade.lock();
+            }
+            SchemaPlan plan = pipeline.plan(connection, settings, Optional.ofNullable(only));
+            plan.requireNoDowngrade();
+            Logins logins = logins(plan);
+            List<String> loginSteps = logins.plan(connection);
+            output.put("scripts", plan.scripts());
+            if (only == null && !plan.includesOutbox()) {
+                output.say("This database has only an inbox. To add an outbox, pass --only outbox.");
+            }
+            if (dryRun) {
+                SchemaReport.print(plan, output);
+                plan.scripts().forEach(script -> output.say("Would apply " + script + " of " + SchemaVersion.BUNDLED));
+                loginSteps.forEach(step -> output.say("Would " + step));
+                return output.finish("dry-run", 0);
+            }
+            upgrade.apply(plan);
+            logins.apply(connection);
+            loginSteps.forEach(step -> output.say("Done: " + step));
+            SchemaReport.print(SchemaPlan.read(connection, plan.names(), Map.of(), Optional.empty()), output);
+            return output.finish("applied", 0);
+        } catch (SQLException e) {
+            throw new OperationException(address, e, "See sql/README.md#without-a-superuser.");
+        }
+    }
+
+    private Logins logins(SchemaPlan plan) {
+        if (!plan.includesOutbox() && (setPasswords || !writers.isEmpty())) {
+            throw UsageError.of(
+                    command, "--set-passwords and --writer need an outbox. Omit them, or pass --only outbox.");
+        }
+        Logins logins = new Logins(plan.names(), writers);
+        if (setPasswords) {
+            logins.readPasswords(Invocation.environment(command));
+        }
+        return logins;
+    }
+}

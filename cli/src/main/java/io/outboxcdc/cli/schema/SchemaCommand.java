@@ -1,0 +1,10 @@
+package io.outboxcdc.cli.schema;
+
+import picocli.CommandLine.Command;
+
+/** Groups the commands for the SQL objects. */
+@Command(
+        name = "schema",
+        description = "Installs, upgrades and inspects the outbox and inbox in a database.",
+        subcommands = {SchemaStatusCommand.class, SchemaApplyCommand.class})
+public final class SchemaCommand {}

@@ -1,0 +1,56 @@
+package io.outboxcdc.cli.schema;
+
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.schema.Installation;
+import io.outboxcdc.operations.schema.SchemaPlan;
+import io.outboxcdc.operations.schema.SchemaVersion;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** Reports whether the schema needs an upgrade. */
+@Command(
+        name = "status",
+        description = "Shows the installed version and settings. Exits with 3 unless the schema is up to date.")
+final class SchemaStatusCommand implements Callable<Integer> {
+
+    private static final int NOT_CURRENT = 3;
+
+    @Mixin
+    private SchemaArguments pipeline = new SchemaArguments();
+
+    @Mixin
+    private DatabaseArgument database = new DatabaseArgument();
+
+    @Mixin
+    private CommandOutput output = new CommandOutput();
+
+    @Override
+    public Integer call() {
+        DatabaseAddress address = database.address();
+        try (Connection connection = address.connect()) {
+            SchemaPlan plan = pipeline.plan(connection, Map.of(), Optional.empty());
+            SchemaReport.print(plan, output);
+            output.say(
+                    switch (plan.state()) {
+                        case CURRENT -> "The schema is up to date.";
+                        case NEWER ->
+                            "The schema is newer than this program, which has version " + SchemaVersion.BUNDLED + ".";
+                        case NOT_INSTALLED, OUTDATED, INCOMPLETE ->
+                            "To install version " + SchemaVersion.BUNDLED
+                                    + ", run schema apply with the same arguments.";
+                    });
+            return output.finish(plan.state().toString(), plan.state() == Installation.State.CURRENT ? 0 : NOT_CURRENT);
+        } catch (SQLException e) {
+            throw new OperationException(address, e, "Connect as the pipeline's monitor or owner role.");
+        }
+    }
+}

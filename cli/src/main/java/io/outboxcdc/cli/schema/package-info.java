@@ -1,0 +1,5 @@
+/** The {@code schema} command. */
+@NullMarked
+package io.outboxcdc.cli.schema;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,98 @@
+package io.outboxcdc.operations.schema;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.sql.PipelineNames;
+import io.outboxcdc.sql.TableName;
+import org.postgresql.PGConnection;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The steps after the scripts: passwords for the pipeline's logins, and write access for applications. */
+public final class Logins {
+
+    private final PipelineNames names;
+    private final List<String> writers;
+    private final Map<String, String> passwords = new TreeMap<>();
+
+    public Logins(PipelineNames names, List<String> writers) {
+        this.names = names;
+        this.writers = writers;
+    }
+
+    /** Pipelines that share a worker need different variables. The shipped worker allows those starting with OUTBOX_. */
+    public static String variablePrefix(PipelineNames names) {
+        return names.name().equals(PipelineNames.STANDARD.name())
+                ? "OUTBOX_"
+                : "OUTBOX_" + names.name().toUpperCase(Locale.ROOT).replace('-', '_') + "_";
+    }
+
+    /** Takes the passwords from the variables that the files of {@code init} refer to. */
+    public void readPasswords(Map<String, String> environment) {
+        List<String> missing = new ArrayList<>();
+        for (String kind : List.of("cdc", "monitor", "maintenance")) {
+            String variable =
+                    variablePrefix(names) + (kind.equals("cdc") ? "DB" : kind.toUpperCase(Locale.ROOT)) + "_PASSWORD";
+            String password = environment.getOrDefault(variable, "");
+            if (password.isEmpty()) {
+                missing.add(variable);
+            }
+            passwords.put(names.role(kind), password);
+        }
+        if (!missing.isEmpty()) {
+            throw new OperationException(
+                    "--set-passwords needs a password in " + String.join(", ", missing) + ". Nothing was changed.");
+        }
+    }
+
+    /** Checks that the writers exist, and describes each step. */
+    public List<String> plan(Connection connection) throws SQLException {
+        List<String> steps = new ArrayList<>();
+        passwords.keySet().forEach(role -> steps.add("set the password of " + role));
+        for (String writer : writers) {
+            if (!exists(connection, writer)) {
+                throw new OperationException(
+                        "Role " + writer + " does not exist. Create it, or correct --writer. Nothing was changed.");
+            }
+            steps.add("grant " + names.role("writer") + " to " + writer);
+        }
+        return steps;
+    }
+
+    public void apply(Connection connection) throws SQLException {
+        for (String writer : writers) {
+            Sql.execute(connection, "GRANT " + names.role("writer") + " TO " + TableName.quote(writer));
+        }
+        if (!passwords.isEmpty()) {
+            createMaintenanceLogin(connection);
+        }
+        for (Map.Entry<String, String> login : passwords.entrySet()) {
+            // The driver sends only a hash, so the password cannot reach the server's log.
+            connection
+                    .unwrap(PGConnection.class)
+                    .alterUserPassword(login.getKey(), login.getValue().toCharArray(), null);
+        }
+    }
+
+    private void createMaintenanceLogin(Connection connection) throws SQLException {
+        String role = names.role("maintenance");
+        if (!exists(connection, role)) {
+            Sql.execute(connection, "CREATE ROLE " + role + " LOGIN IN ROLE " + names.role("owner"));
+        }
+        if (!Sql.isTrue(connection, "SELECT has_database_privilege(?, current_database(), 'CONNECT')", role)) {
+            Sql.execute(
+                    connection,
+                    "GRANT CONNECT ON DATABASE " + TableName.quote(connection.getCatalog()) + " TO " + role);
+        }
+    }
+
+    private static boolean exists(Connection connection, String role) throws SQLException {
+        return Sql.isTrue(connection, "SELECT true FROM pg_roles WHERE rolname = ?", role);
+    }
+}

@@ -1,0 +1,87 @@
+package io.outboxcdc.operations.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.sql.TableName;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Compares the schema's version with the plugin's. A mismatch never blocks a deployment, since every upgrade passes through one. */
+public final class SchemaCheck {
+
+    private static final String CODE = "SCHEMA_VERSION";
+    private static final String ROUTER = "io.outboxcdc.router.OutboxRouter";
+
+    private SchemaCheck() {}
+
+    /** Reports nothing for tables that the scripts did not install, or for a connector that does not use the plugin. */
+    public static List<Finding> run(ConnectClient connect, DatabaseAddress database, Map<String, String> settings) {
+        List<Finding> findings = new ArrayList<>();
+        try (Connection connection = database.connect()) {
+            Optional<SchemaVersion> plugin =
+                    pluginVersion(connect.get("/connector-plugins?connectorsOnly=false"), settings);
+            if (plugin.isEmpty()) {
+                return findings;
+            }
+            Sql.execute(connection, "SET lock_timeout = '5s'");
+            for (CatalogTable table : new CatalogReader(connection).outboxTables(Pipeline.of(settings))) {
+                TableName name = new TableName(table.id().schema(), table.id().name());
+                compare(new SchemaReader(connection).outbox(name), plugin.get()).ifPresent(findings::add);
+            }
+        } catch (SQLException | ConnectRestException e) {
+            findings.add(new Finding(
+                    "NOT_CHECKED",
+                    Finding.Level.INFO,
+                    "schema",
+                    "cannot compare the schema's version with the plugin's: " + e.getMessage(),
+                    "Run outboxctl schema status as the pipeline's monitor or owner role."));
+        }
+        return findings;
+    }
+
+    /** Of several installed versions, Connect runs the newest unless the connector pins one. */
+    static Optional<SchemaVersion> pluginVersion(JsonNode plugins, Map<String, String> settings) {
+        List<SchemaVersion> versions = new ArrayList<>();
+        for (JsonNode plugin : plugins) {
+            String type = plugin.path("class").asText();
+            String version = plugin.path("version").asText();
+            if (type.equals(ROUTER) && settings.containsValue(type)) {
+                if (settings.entrySet().stream()
+                        .anyMatch(pin -> pin.getKey().endsWith("plugin.version") && version.equals(pin.getValue()))) {
+                    return SchemaVersion.parse(version);
+                }
+                SchemaVersion.parse(version).ifPresent(versions::add);
+            }
+        }
+        return versions.stream().max(Comparator.naturalOrder());
+    }
+
+    static Optional<Finding> compare(Installation schema, SchemaVersion plugin) {
+        String object = "table " + schema.table();
+        String problem = "the worker's plugin is " + plugin + ", but " + schema;
+        return switch (schema.comparedWith(plugin)) {
+            case NOT_INSTALLED, CURRENT -> Optional.empty();
+            case OUTDATED, INCOMPLETE ->
+                Optional.of(Finding.warning(
+                        CODE,
+                        object,
+                        problem + ". Safeguards that need the newer schema are inactive",
+                        "Run outboxctl schema apply from release " + plugin + "."));
+            case NEWER ->
+                Optional.of(Finding.warning(CODE, object, problem, "Upgrade the plugin: see docs/how-to/upgrade.md."));
+        };
+    }
+}

@@ -1,0 +1,97 @@
+package io.outboxcdc.operations.schema;
+
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.sql.PipelineNames;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The scripts that install or upgrade a pipeline.
+ *
+ * @param installed the settings in effect now
+ * @param passed the settings to pass to the scripts, which look up the others themselves
+ */
+public record SchemaPlan(
+        PipelineNames names,
+        Installation outbox,
+        Installation inbox,
+        List<String> scripts,
+        Map<String, String> installed,
+        Map<String, String> passed) {
+
+    private static final String POLLING = "outbox.polling";
+    private static final String REPLICATION = "outbox.replication";
+
+    /** The two independent parts of the schema. */
+    public enum Part {
+        OUTBOX,
+        INBOX
+    }
+
+    /**
+     * Changes nothing.
+     *
+     * @param only if empty, both parts, except in a consumer's database or where another table has the inbox's name
+     */
+    public static SchemaPlan read(
+            Connection connection, PipelineNames names, Map<String, String> given, Optional<Part> only)
+            throws SQLException {
+        SchemaReader reader = new SchemaReader(connection);
+        Installation outbox = reader.outbox(names.outbox());
+        Installation inbox = reader.inbox(names.inbox());
+        Map<String, String> installed = reader.settings(names);
+        Map<String, String> passed = new TreeMap<>(installed);
+        // The scripts reset these two if they are omitted.
+        passed.keySet().retainAll(Set.of(REPLICATION, "outbox.publish_created_at"));
+        boolean relay = reader.isPublishedByRelay(names.outbox())
+                || ("on".equalsIgnoreCase(given.get(POLLING))
+                        && !given.containsKey(REPLICATION)
+                        && !reader.hasPublication(names.outbox()));
+        if (relay) {
+            passed.remove(REPLICATION);
+            passed.put(POLLING, "on");
+        }
+        passed.putAll(given);
+
+        List<String> scripts = new ArrayList<>();
+        // A consumer's database must not get a slot by accident.
+        if (only.map(Part.OUTBOX::equals).orElse(outbox.exists() || !inbox.exists())) {
+            scripts.addAll(reader.scripts(names.outbox(), relay));
+        }
+        if (only.map(Part.INBOX::equals).orElse(inbox.exists() || reader.isUnused(names.inbox()))) {
+            scripts.add(SchemaReader.INBOX_SCRIPT);
+        }
+        return new SchemaPlan(names, outbox, inbox, scripts, installed, passed);
+    }
+
+    /** The state of the part that most needs attention. A part that is not installed counts only if neither is. */
+    public Installation.State state() {
+        return outbox.state().compareTo(inbox.state()) > 0 ? outbox.state() : inbox.state();
+    }
+
+    public boolean includesOutbox() {
+        return !scripts.equals(List.of(SchemaReader.INBOX_SCRIPT));
+    }
+
+    /** The settings in effect afterwards, apart from defaults. */
+    public Map<String, String> settings() {
+        Map<String, String> settings = new TreeMap<>(installed);
+        settings.putAll(passed);
+        return settings;
+    }
+
+    /** Older functions could delete rows that a newer release protects. */
+    public void requireNoDowngrade() {
+        if (state() == Installation.State.NEWER) {
+            throw new OperationException((outbox.state() == state() ? outbox : inbox) + ", which is newer than "
+                    + SchemaVersion.BUNDLED + ". Nothing was changed. Use the outboxctl of that release.");
+        }
+    }
+}

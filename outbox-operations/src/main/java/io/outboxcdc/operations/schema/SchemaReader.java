@@ -1,0 +1,173 @@
+package io.outboxcdc.operations.schema;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.PipelineNames;
+import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.TableName;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** Reads the installed version and settings. Releases before 0.4.0 recorded neither, and are recognized by their objects. */
+public final class SchemaReader {
+
+    static final String SLOT_SCRIPT = "40_slot.sql";
+    static final String INBOX_SCRIPT = "70_inbox.sql";
+    private static final String RULES_SCRIPT = "15_event_rules.sql";
+
+    private final Connection connection;
+
+    public SchemaReader(Connection connection) {
+        this.connection = connection;
+    }
+
+    /** Takes no lock on the outbox. */
+    public Installation outbox(TableName table) throws SQLException {
+        Optional<String> adopt = source(table.related("adopt"));
+        // An earlier release's scripts leave the records in place, but overwrite this procedure.
+        if (adopt.orElse("").contains("Versioned installation") && has(table.related("schema_version"), "given")) {
+            return recorded(table);
+        }
+        if (has(table.related("slot"), "delivered_lsn") || hasHolds(table)) {
+            return unversioned(table, 3);
+        }
+        return hasRegistry(table)
+                ? unversioned(table, adopt.isPresent() ? 2 : 1)
+                : new Installation(table, Optional.empty(), List.of());
+    }
+
+    /** The inbox of 0.2.0 is identical to that of 0.3.0, and is reported as the latter. */
+    public Installation inbox(TableName table) throws SQLException {
+        if (!has(table.related("message"), "lane")) {
+            return new Installation(table, Optional.empty(), List.of());
+        }
+        Optional<SchemaVersion> recorded =
+                Sql.texts(connection, "SELECT obj_description(to_regclass(?), 'pg_class')", table.sql()).stream()
+                        .findFirst()
+                        .flatMap(comment -> SchemaVersion.after("Schema version", comment));
+        return recorded.isPresent()
+                ? new Installation(table, recorded, List.of())
+                : unversioned(table, has(table.related("message_parked"), "consumer") ? 3 : 1);
+    }
+
+    /** Runs the query of script 15, whose function does not exist before the first upgrade. */
+    public Map<String, String> settings(PipelineNames names) throws SQLException {
+        Map<String, String> settings = new TreeMap<>();
+        if (!hasRegistry(names.outbox())) {
+            return settings;
+        }
+        TableName records = names.outbox().related("schema_version");
+        String recorded = has(records, "given")
+                ? "coalesce((SELECT settings FROM " + records.sql() + " ORDER BY applied_at DESC LIMIT 1), '{}')"
+                : "'{}'";
+        String script = String.join(
+                "", SqlScripts.bundled().named(names).only(RULES_SCRIPT).texts().values());
+        String query = script.split("\\$settings\\$", -1)[1].replace("$1", recorded);
+        Sql.forEach(
+                connection,
+                "SELECT * FROM jsonb_each_text((" + query + "))",
+                row -> settings.put("outbox." + row.getString(1), row.getString(2)));
+        return settings;
+    }
+
+    /** The outbox scripts that suit this installation, in order. The relay must not get a slot, which nothing would read. */
+    List<String> scripts(TableName table, boolean relay) throws SQLException {
+        String numbers = "[1-6].";
+        if (hasHolds(table) && !hasRegistry(table)) {
+            // Strict order for the user's own outbox table.
+            numbers = "10|15|55";
+        } else if (relay) {
+            numbers = has(table.related("upkeep"), "only_row") ? "[126].|55" : "1.|20|55|6.";
+        }
+        return SqlScripts.bundled().texts().keySet().stream()
+                .filter(Pattern.compile("^(" + numbers + ")_").asPredicate())
+                .toList();
+    }
+
+    boolean isPublishedByRelay(TableName table) throws SQLException {
+        return has(table, "seq")
+                && Sql.isTrue(
+                        connection,
+                        "SELECT NOT atthasdef FROM pg_attribute WHERE attrelid = to_regclass(?) AND attname = 'published_at'",
+                        table.sql());
+    }
+
+    boolean isUnused(TableName name) throws SQLException {
+        return Sql.isTrue(connection, "SELECT to_regclass(?) IS NULL", name.sql());
+    }
+
+    boolean hasPublication(TableName table) throws SQLException {
+        return Sql.isTrue(
+                connection, "SELECT count(*) > 0 FROM pg_publication_rel WHERE prrelid = to_regclass(?)", table.sql());
+    }
+
+    private Installation recorded(TableName table) throws SQLException {
+        Map<String, SchemaVersion> versions = new HashMap<>();
+        Sql.forEach(
+                connection,
+                "SELECT script, version FROM " + table.related("schema_version").sql(),
+                row -> {
+                    String script = row.getString(1);
+                    SchemaVersion.parse(row.getString(2)).ifPresent(version -> versions.put(script, version));
+                });
+        SchemaVersion newest =
+                versions.values().stream().max(Comparator.naturalOrder()).orElse(SchemaVersion.BUNDLED);
+        List<String> pending = new ArrayList<>();
+        for (String script : scripts(table, isPublishedByRelay(table))) {
+            if (!newest.equals(versions.get(script)) && needsRecord(script, table)) {
+                pending.add(script);
+            }
+        }
+        return new Installation(table, Optional.of(newest), pending);
+    }
+
+    private boolean needsRecord(String script, TableName table) throws SQLException {
+        return switch (script) {
+            // Other roles may apply these two, and the scripts after them fail if they were skipped.
+            case "10_roles.sql", SLOT_SCRIPT -> false;
+            case "30_publication.sql" ->
+                hasRegistry(table)
+                        && Sql.isTrue(
+                                connection,
+                                "SELECT count(*) > 0 FROM "
+                                        + table.related("slot").sql());
+            case "60_table_free.sql" -> source(table.related("emit")).isPresent();
+            case "65_polling.sql" -> has(table.related("shard"), "leased_until");
+            default -> true;
+        };
+    }
+
+    private static Installation unversioned(TableName table, int minor) {
+        return new Installation(table, Optional.of(new SchemaVersion(0, minor)), List.of());
+    }
+
+    private boolean hasRegistry(TableName table) throws SQLException {
+        return has(table.related("slot"), "registered_lsn");
+    }
+
+    private boolean hasHolds(TableName table) throws SQLException {
+        return has(table.related("held"), "hold_key");
+    }
+
+    private boolean has(TableName table, String column) throws SQLException {
+        return Sql.exists(connection, new TableId(table.schema(), table.table()), column);
+    }
+
+    private Optional<String> source(TableName routine) throws SQLException {
+        return Sql.first(
+                connection,
+                "SELECT prosrc FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace WHERE nspname = ? AND proname = ?",
+                row -> row.getString(1),
+                routine.schema(),
+                routine.table());
+    }
+}

@@ -1,0 +1,165 @@
+-- Removes the pipeline from the database, and keeps the outbox's rows. PostgreSQL 14 to 18. Safe to reapply.
+--
+-- Stop the writers, wait for delivery, then stop the connector or relay and the monitor. While any event is undelivered,
+-- the script fails and changes nothing. It revokes INSERT from outbox_writer, because later events would not be published.
+--
+-- Removed: the registered slots and their publications, the guard, the outbox's checks, all functions and bookkeeping tables.
+-- Kept:    public.outbox with its attached and detached partitions; the inbox, which consumers may still need; the roles,
+--          which other databases may share; and the privileges that script 60 set on pg_logical_emit_message.
+--
+-- Settings: outbox.accept_loss, off (default) or on; on skips the check for undelivered events.
+-- Run as:   the role that applied the scripts, or the administrator who created the guard. Dropping a slot needs REPLICATION.
+
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
+
+DO $uninstall$
+DECLARE
+    accept_loss constant text := lower(coalesce(nullif(current_setting('outbox.accept_loss', true), ''), 'off'));
+    -- No statement uses DROP CASCADE, so an object of yours that depends on one of these stops the script.
+    relations constant name[] := ARRAY[
+        'outbox_schema_version', 'outbox_slot', 'outbox_slot_log',
+        'outbox_upkeep', 'outbox_retention_mark', 'outbox_kept_row', 'outbox_large_row', 'outbox_letter_scan', 'outbox_partition',
+        'outbox_waiting', 'outbox_held', 'outbox_hold_schema', 'outbox_hold_reader', 'outbox_hold_decision',
+        'outbox_shard', (parse_ident('public.outbox_relay'))[2],
+        'outbox_dead_letter', 'outbox_origin'];
+    routines constant text[] := ARRAY[
+        'public.outbox_adopt', 'public.outbox_refuse', 'public.outbox_event_is_legal', 'public.outbox_lock',
+        'public.outbox_read_settings', 'public.outbox_installed_settings', 'public.outbox_record_script',
+        'public.outbox_upkeep_begins', 'public.outbox_try_read', 'public.outbox_look_at_slots', 'public.outbox_keep_events',
+        'public.outbox_keep_rows', 'public.outbox_letter_limit', 'public.outbox_kept_query', 'public.outbox_kept_reason',
+        'public.outbox_note_large_rows', 'public.outbox_slots_behind', 'public.outbox_look_at_columns',
+        'public.outbox_altered_rows', 'public.outbox_delete_old',
+        'public.outbox_make_partitions', 'public.outbox_close_partition', 'public.outbox_detach_partition',
+        'public.outbox_reduce_partition', 'public.outbox_drop_partitions', 'public.outbox_note_kept', 'public.outbox_maintain',
+        'public.outbox_guard_publication', 'public.outbox_emit', 'public.outbox_shard_of', 'public.outbox_wake_relays'];
+    events constant regclass := to_regclass('public.outbox');
+    has_registry constant boolean := EXISTS (SELECT FROM pg_attribute
+        WHERE attrelid = to_regclass('public.outbox_slot') AND attname = 'registered_lsn');
+    has_relay constant boolean := to_regclass('public.outbox_shard') IS NOT NULL;
+    slots name[] := '{}';
+    publications name[] := '{}';
+    problems text[];
+    locked boolean;
+    statement text;
+BEGIN
+    IF accept_loss NOT IN ('on', 'off') THEN
+        RAISE EXCEPTION 'setting outbox.accept_loss is "%"', accept_loss
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use on or off.';
+    END IF;
+    IF to_regproc('public.outbox_event_is_legal') IS NULL THEN
+        RAISE NOTICE 'nothing is installed for public.outbox';
+        RETURN;
+    ELSIF to_regclass('public.outbox_schema_version') IS NULL AND accept_loss = 'off' THEN
+        RAISE EXCEPTION 'public.outbox was installed by an earlier release'
+            USING ERRCODE = 'object_not_in_prerequisite_state', HINT = 'Run outboxctl schema apply first.';
+    ELSIF current_setting('transaction_isolation') <> 'read committed' THEN
+        RAISE EXCEPTION 'this isolation level would hide events that commit while the script runs'
+            USING ERRCODE = 'object_not_in_prerequisite_state', HINT = 'SET default_transaction_isolation = ''read committed''.';
+    END IF;
+    PERFORM pg_advisory_xact_lock(hashtextextended('outbox upkeep', 0));
+    -- Fail if a row security policy would hide pending events.
+    PERFORM set_config('row_security', 'off', true);
+    IF has_registry THEN
+        slots := ARRAY(SELECT slot_name FROM public.outbox_slot);
+        publications := ARRAY(SELECT publication_name FROM public.outbox_slot);
+    END IF;
+
+    problems := ARRAY(
+        SELECT format('slot %s is active: stop its connector', slot_name) FROM pg_replication_slots
+        WHERE slot_name = ANY (slots) AND database = current_database() AND active
+        UNION ALL
+        SELECT format('publication %s also publishes %I.%I: remove that table from it', pubname, schemaname, tablename)
+        FROM pg_publication_tables WHERE pubname = ANY (publications)
+          AND NOT (schemaname = 'public' AND tablename IN ('outbox', 'outbox_next', 'outbox_unpartitioned')));
+    IF problems <> '{}' THEN
+        RAISE EXCEPTION 'the pipeline of public.outbox is still in use'
+            USING ERRCODE = 'object_in_use', DETAIL = array_to_string(problems, '; ');
+    END IF;
+
+    -- Check once without a lock, so that decoding a backlog does not block writers, and again with it.
+    FOREACH locked IN ARRAY ARRAY[false, true] LOOP
+        IF locked AND has_registry AND events IS NOT NULL THEN
+            PERFORM public.outbox_lock();
+            -- Decoding sees only flushed WAL, and an asynchronous commit is flushed within three WAL writer cycles.
+            PERFORM pg_sleep_for(3 * current_setting('wal_writer_delay')::interval);
+        END IF;
+        CONTINUE WHEN accept_loss = 'on';
+        IF slots <> '{}' THEN
+            PERFORM public.outbox_look_at_slots();
+            problems := array_remove(ARRAY[public.outbox_slots_behind(NULL)], NULL);
+            IF problems = '{}' THEN
+                -- In pgoutput, I starts an inserted row, and M a logical message, whose prefix begins at byte 11.
+                problems := ARRAY(SELECT format('slot %s has %s undelivered event(s)', slot_name, count(*))
+                    FROM public.outbox_slot, pg_logical_slot_peek_binary_changes(slot_name, NULL, NULL,
+                        'proto_version', '1', 'publication_names', quote_ident(publication_name), 'messages', 'true')
+                    WHERE get_byte(data, 0) = ascii('I') OR get_byte(data, 0) = ascii('M') AND position(
+                        (SELECT convert_to(public.outbox_installed_settings() ->> 'message_prefix', 'UTF8') || decode('00', 'hex'))
+                        IN substr(data, 11)) = 1
+                    GROUP BY slot_name);
+            END IF;
+        ELSIF has_registry AND NOT EXISTS (
+                SELECT FROM pg_attribute WHERE attrelid = events AND attname = 'published_at' AND NOT atthasdef) THEN
+            problems := ARRAY(SELECT 'no slot is registered, so the delivery of the rows is unknown' FROM public.outbox LIMIT 1);
+        END IF;
+        IF has_relay THEN
+            problems := problems || ARRAY(SELECT format('the relay has %s undelivered event(s)', count(*))
+                FROM public.outbox WHERE published_at IS NULL OR published_at = 'infinity' HAVING count(*) > 0);
+        END IF;
+        IF to_regclass('public.outbox_waiting') IS NOT NULL THEN
+            problems := problems || ARRAY(
+                SELECT format('public.outbox_waiting lists %s held event(s)', count(*)) FROM public.outbox_waiting HAVING count(*) > 0);
+        END IF;
+        IF to_regclass('public.outbox_kept_row') IS NOT NULL THEN
+            problems := problems || ARRAY(SELECT format('public.outbox_kept_row lists %s unresolved dead letter(s)', count(*))
+                FROM public.outbox_kept_row HAVING count(*) > 0);
+        END IF;
+        IF problems <> '{}' THEN
+            RAISE EXCEPTION 'public.outbox may have undelivered events'
+                USING ERRCODE = 'object_not_in_prerequisite_state', DETAIL = array_to_string(problems, '; '),
+                      HINT = 'Nothing has changed. Deliver, redrive or discard them, or SET outbox.accept_loss = on.';
+        END IF;
+    END LOOP;
+
+    FOR statement IN SELECT command FROM (
+        SELECT 1, format('DROP EVENT TRIGGER %I', evtname) FROM pg_event_trigger
+        WHERE evtfoid = to_regproc('public.outbox_guard_publication')
+        UNION ALL
+        SELECT 2, format('DROP PUBLICATION %I', pubname) FROM pg_publication p WHERE pubname = ANY (publications)
+        UNION ALL
+        SELECT 3, format('DROP TRIGGER %I ON %s', tgname, tgrelid::regclass) FROM pg_trigger
+        WHERE tgfoid = to_regproc('public.outbox_wake_relays')
+        UNION ALL
+        SELECT 3, 'DROP INDEX IF EXISTS public.outbox_unpublished' WHERE has_relay
+        UNION ALL
+        -- Parent tables come first, because an inherited constraint cannot be dropped from a partition.
+        SELECT 4 + coninhcount, format('ALTER TABLE %s DROP CONSTRAINT IF EXISTS %I', conrelid::regclass, conname)
+        FROM pg_constraint c JOIN pg_depend ON classid = 'pg_constraint'::regclass AND objid = c.oid
+        WHERE conname IN ('outbox_event_legal', 'outbox_sealed')
+          AND refobjid IN (to_regproc('public.outbox_event_is_legal'), to_regproc('public.outbox_refuse'))
+        UNION ALL
+        SELECT CASE relkind WHEN 'v' THEN 10 ELSE 11 END, format('DROP %s %s', CASE relkind WHEN 'v' THEN 'VIEW' ELSE 'TABLE' END, oid::regclass)
+        FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relname = ANY (relations) AND relowner = 'outbox_owner'::regrole
+        UNION ALL
+        SELECT 12, format('DROP ROUTINE %s', oid::regprocedure) FROM pg_proc, unnest(routines) AS name
+        WHERE pronamespace = 'public'::regnamespace AND proname = (parse_ident(name))[2]
+          AND (proowner = 'outbox_owner'::regrole OR prorettype = 'event_trigger'::regtype)
+        UNION ALL
+        SELECT 13, format('REVOKE ALL ON public.outbox FROM %I', rolname) FROM pg_roles
+        WHERE rolname IN ('outbox_writer', 'outbox_monitor', 'outbox_relay') AND has_registry AND events IS NOT NULL
+        ) AS steps (step, command) ORDER BY step
+    LOOP
+        EXECUTE statement;
+    END LOOP;
+    -- Drop the slots last, because a rollback cannot restore them.
+    PERFORM pg_drop_replication_slot(slot_name) FROM pg_replication_slots
+    WHERE slot_name = ANY (slots) AND database = current_database();
+    RAISE NOTICE 'removed the pipeline. Table public.outbox, the inbox and the roles remain';
+    FOR statement IN SELECT slot_name FROM pg_replication_slots WHERE database = current_database() LOOP
+        RAISE NOTICE 'slot % was not registered for this outbox, and still retains WAL', statement;
+    END LOOP;
+END
+$uninstall$;
+
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;
