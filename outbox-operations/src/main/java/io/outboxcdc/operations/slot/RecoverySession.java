@@ -19,7 +19,7 @@ public final class RecoverySession {
                 ('synchronous_commit', 'local'), ('default_transaction_isolation', 'read committed'), ('jit', 'off'),
                 ('statement_timeout', '0'), ('lock_timeout', '0'), ('transaction_timeout', '0'), ('wal_sender_timeout', '0'),
                 ('idle_in_transaction_session_timeout', '0'), ('idle_session_timeout', '0'), ('extra_float_digits', '3'),
-                ('tcp_keepalives_idle', '20'), ('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '4'))
+                ('tcp_keepalives_idle', '20'), ('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '4'), ('row_security', 'off'))
                 AS wanted (name, value) USING (name)""";
 
     private RecoverySession() {}
