@@ -731,7 +731,7 @@ tests:
   - name: OutboxHeartbeatOld fires
     interval: 1m
     input_series:
-      - series: 'outbox_slot_heartbeat_age_seconds{database="shop", slot="outbox"}'
+      - series: 'outbox_slot_heartbeat_overdue_seconds{database="shop", slot="outbox"}'
         values: '61x120'
     alert_rule_test:
       - eval_time: 0m
@@ -742,12 +742,12 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "No heartbeat has reached Kafka for a minute (database shop, slot outbox)"
+              summary: "A heartbeat is a minute overdue (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxheartbeatold
   - name: OutboxHeartbeatOld does not fire on the look-alike
     interval: 1m
     input_series:
-      - series: 'outbox_slot_heartbeat_age_seconds{database="shop", slot="outbox"}'
+      - series: 'outbox_slot_heartbeat_overdue_seconds{database="shop", slot="outbox"}'
         values: '59x120'
     alert_rule_test:
       - eval_time: 10m
@@ -756,7 +756,7 @@ tests:
   - name: OutboxHeartbeatDead fires
     interval: 1m
     input_series:
-      - series: 'outbox_slot_heartbeat_age_seconds{database="shop", slot="outbox"}'
+      - series: 'outbox_slot_heartbeat_overdue_seconds{database="shop", slot="outbox"}'
         values: '301x120'
     alert_rule_test:
       - eval_time: 0m
@@ -767,12 +767,12 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "No heartbeat has reached Kafka for five minutes (database shop, slot outbox)"
+              summary: "A heartbeat is five minutes overdue (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxheartbeatdead
   - name: OutboxHeartbeatDead does not fire on the look-alike
     interval: 1m
     input_series:
-      - series: 'outbox_slot_heartbeat_age_seconds{database="shop", slot="outbox"}'
+      - series: 'outbox_slot_heartbeat_overdue_seconds{database="shop", slot="outbox"}'
         values: '200x120'
     alert_rule_test:
       - eval_time: 10m

@@ -203,20 +203,20 @@ groups:
           summary: An open transaction is retaining WAL (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxheldbytransaction
       - alert: OutboxHeartbeatOld
-        expr: '(outbox_slot_heartbeat_age_seconds > 60) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxHeartbeatOld", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        expr: '(outbox_slot_heartbeat_overdue_seconds > 60) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxHeartbeatOld", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         keep_firing_for: 60s
         labels:
           severity: warning
         annotations:
-          summary: No heartbeat has reached Kafka for a minute (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: A heartbeat is a minute overdue (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxheartbeatold
       - alert: OutboxHeartbeatDead
-        expr: '(outbox_slot_heartbeat_age_seconds > 300) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxHeartbeatDead", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        expr: '(outbox_slot_heartbeat_overdue_seconds > 300) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxHeartbeatDead", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         keep_firing_for: 60s
         labels:
           severity: page
         annotations:
-          summary: No heartbeat has reached Kafka for five minutes (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: A heartbeat is five minutes overdue (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxheartbeatdead
       - alert: OutboxLagHigh
         expr: '(outbox_slot_lag_seconds > 60) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxLagHigh", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'

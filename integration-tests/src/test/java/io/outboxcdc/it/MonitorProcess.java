@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,6 +34,11 @@ final class MonitorProcess implements AutoCloseable {
 
     /** The monitor that was built in {@code home}. */
     static MonitorProcess start(Path home, Path configuration, Path log) throws IOException {
+        return start(home, configuration, log, Map.of(WatchedPipeline.PASSWORD, WatchedPipeline.SECRET));
+    }
+
+    static MonitorProcess start(Path home, Path configuration, Path log, Map<String, String> environment)
+            throws IOException {
         Files.deleteIfExists(log);
         ProcessBuilder builder = new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -43,7 +49,7 @@ final class MonitorProcess implements AutoCloseable {
                         configuration.toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        builder.environment().put(WatchedPipeline.PASSWORD, WatchedPipeline.SECRET);
+        builder.environment().putAll(environment);
         MonitorProcess monitor = new MonitorProcess(builder.start(), log);
         await().atMost(START).until(() -> ADDRESS.matcher(monitor.log()).find());
         return monitor;

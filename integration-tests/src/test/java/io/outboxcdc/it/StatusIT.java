@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
@@ -39,7 +40,8 @@ class StatusIT {
                     .newPage();
             page.navigate(watched.monitor().url().toString());
             assertThat(status(watched, 0)).startsWith("HEALTHY").contains("events written per second");
-            assertThat(page.locator(".stages .good")).hasCount(5);
+            assertThat(page.locator(".stages .good")).hasCount(4);
+            assertThat(page.locator(".stages .quiet")).containsText("Consumers");
 
             watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
             assertThat(page.locator(".reasons")).containsText("1 TOPIC_ILLEGAL");
@@ -57,6 +59,8 @@ class StatusIT {
                 assertThat(status(watched, 3)).startsWith("FAILING").contains("PAUSED");
                 assertThat(page.locator("#alerts")).containsText("/connectors/outbox/resume");
                 assertThat(page.locator("article canvas")).hasCount(3);
+                assertThat(page.locator("article figcaption")).hasCount(3);
+                assertThat(page.locator(".lag .u-value").last()).hasText(Pattern.compile("[0-9.]+ s"));
                 page.screenshot(new Page.ScreenshotOptions()
                         .setPath(Path.of("target", "slot-monitor-paused.png"))
                         .setFullPage(true));

@@ -92,8 +92,8 @@ final class WatchedPipeline implements AutoCloseable {
         return watch(pipeline, pipeline::close, folder, settings);
     }
 
-    private static WatchedPipeline watch(
-            OutboxPipeline pipeline, Runnable release, Path folder, Map<String, String> settings) throws Exception {
+    static WatchedPipeline watch(OutboxPipeline pipeline, Runnable release, Path folder, Map<String, String> settings)
+            throws Exception {
         HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         List<JsonNode> messages = new CopyOnWriteArrayList<>();
         webhook.createContext("/", exchange -> {

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.Program;
@@ -15,7 +16,9 @@ public final class Main {
     /** Takes a configuration file or connection flags, and runs until it is stopped. */
     public static void main(String[] arguments) throws InterruptedException {
         Program.run("slot-monitor", arguments, List.of(Endpoint.values()), file -> {
-            SlotMonitor monitor = SlotMonitor.start(ConfigurationReader.read(file, AlertRule.names()));
+            boolean namesSlots = ConfigurationReader.namesSlots(file);
+            Configuration configuration = ConfigurationReader.read(file, AlertRule.names());
+            SlotMonitor monitor = SlotMonitor.start(namesSlots ? configuration : SlotDiscovery.apply(configuration));
             return new Program.Running("The slot monitor runs at " + monitor.url(), monitor::close);
         });
     }

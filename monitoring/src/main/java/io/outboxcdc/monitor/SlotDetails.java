@@ -126,7 +126,7 @@ final class SlotDetails {
                         + " to redrive or discard. Run outboxctl deadletters list.");
             case HELD_AGGREGATES ->
                 Optional.of(Words.count(Math.round(value), "held aggregate") + ". Run outboxctl deadletters list.");
-            case HEARTBEAT_AGE_SECONDS -> Optional.of("The latest heartbeat is " + Words.duration(value) + " old.");
+            case HEARTBEAT_OVERDUE_SECONDS -> Optional.of("The next heartbeat is " + Words.duration(value) + " late.");
             case LAG_SECONDS -> Optional.of("The lag is " + Words.duration(value) + ".");
             case SPILLED_RECENTLY_BYTES ->
                 Optional.of(Words.bytes(Math.round(value)) + " in the last ten minutes, for large transactions.");

@@ -2,10 +2,12 @@ package io.outboxcdc.cli.doctor;
 
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectorFile;
+import io.outboxcdc.admin.internal.health.StatusObserver;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.arguments.TimeoutArgument;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
@@ -71,6 +73,9 @@ public final class DoctorCommand implements Callable<Integer> {
     private KafkaArguments kafka = new KafkaArguments();
 
     @Mixin
+    private TimeoutArgument timeout = new TimeoutArgument();
+
+    @Mixin
     private FailoverArguments failover = new FailoverArguments();
 
     @Option(
@@ -98,11 +103,16 @@ public final class DoctorCommand implements Callable<Integer> {
                 connector,
                 file == null ? Map.of() : settings(file),
                 database.isGiven() || probe != null ? Optional.of(database.address()) : Optional.empty(),
-                kafka.areGiven() || probe != null ? Optional.of(kafka.client()) : Optional.empty(),
+                kafka.areGiven() || probe != null ? Optional.of(timeout.applyTo(kafka.client())) : Optional.empty(),
                 accepted);
         failover.validate(target.database());
         List<Diagnosis> diagnoses = file == null
-                ? Diagnosis.ofShards(connect.target(Set.of(), Map.of()), target, probe == null, output::say)
+                ? Diagnosis.ofShards(
+                        connect.target(Set.of(), Map.of()),
+                        target,
+                        timeout.value().orElse(StatusObserver.OUTAGE),
+                        probe == null,
+                        output::say)
                 : List.of(Diagnosis.ofFile(target));
         List<Finding> findings = new ArrayList<>(target.applyAccepted(diagnoses.stream()
                 .flatMap(each -> Stream.concat(

@@ -4,9 +4,11 @@ import io.outboxcdc.admin.internal.health.StatusObserver;
 import io.outboxcdc.admin.internal.health.StatusRequest;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.arguments.TimeoutArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Interruption;
@@ -20,6 +22,7 @@ import picocli.CommandLine.Spec;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -36,6 +39,8 @@ import java.util.concurrent.Callable;
         exitCodeList = {"0:healthy", "1:could not check", "2:invalid arguments", "3:degraded or failing", "4:unknown"})
 public final class StatusCommand implements Callable<Integer> {
 
+    private static final int SAMPLES_BEFORE_NOTICE = 10;
+
     private final Interruption interruption;
 
     @Mixin
@@ -46,6 +51,9 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
+
+    @Mixin
+    private TimeoutArgument timeout = new TimeoutArgument();
 
     @Mixin
     private CommandOutput output = new CommandOutput();
@@ -69,9 +77,9 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
-            defaultValue = "35s",
-            description = "How long to wait for the slot to catch up (default: ${DEFAULT-VALUE}).")
-    private Duration wait = Duration.ZERO;
+            description =
+                    "How long to wait for the slot to catch up (default: 35s, and up to 3min if it advances rarely).")
+    private @Nullable Duration wait;
 
     @Option(names = "--watch", description = "Print the status every few seconds until Ctrl-C.")
     private boolean watch;
@@ -88,14 +96,19 @@ public final class StatusCommand implements Callable<Integer> {
         DatabaseAddress address = database.address();
         Map<String, String> client = new HashMap<>();
         if (kafka.areGiven()) {
-            kafka.client().forEach((key, value) -> client.put(key.toString(), value.toString()));
+            timeout.applyTo(kafka.client()).forEach((key, value) -> client.put(key.toString(), value.toString()));
         }
         Optional<ConnectTarget> cluster =
                 connect.isGiven() ? Optional.of(connect.target(Set.of(), client)) : Optional.empty();
-        command.commandLine().getErr().println("Observing " + address + " ...");
-        command.commandLine().getErr().flush();
+        progress("Observing " + address + " ...");
         try (StatusObserver observer = new StatusObserver(new StatusRequest(
-                address, cluster, client, connector, Optional.ofNullable(slot), Optional.ofNullable(table)))) {
+                address,
+                cluster,
+                client,
+                connector,
+                Optional.ofNullable(slot),
+                Optional.ofNullable(table),
+                timeout.value()))) {
             return observe(observer);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()));
@@ -105,8 +118,13 @@ public final class StatusCommand implements Callable<Integer> {
     private int observe(StatusObserver observer) throws InterruptedException {
         interruption.endsInOrder();
         int exitCode = Interruption.EXIT_CODE;
+        int samples = 0;
         do {
-            Optional<StatusObserver.Status> status = observer.sample(watch ? Duration.ZERO : wait);
+            Duration limit = watch ? Duration.ZERO : Objects.requireNonNullElse(wait, observer.defaultWait());
+            if (!watch && ++samples == SAMPLES_BEFORE_NOTICE) {
+                progress("Waiting up to " + Words.duration(limit) + " for the slot to advance ...");
+            }
+            Optional<StatusObserver.Status> status = observer.sample(limit);
             if (status.isPresent()) {
                 exitCode = StatusReport.print(output, status.get());
                 if (!watch || command.commandLine().getOut().checkError()) {
@@ -115,5 +133,10 @@ public final class StatusCommand implements Callable<Integer> {
             }
         } while (!interruption.await(StatusObserver.INTERVAL));
         return exitCode;
+    }
+
+    private void progress(String line) {
+        command.commandLine().getErr().println(line);
+        command.commandLine().getErr().flush();
     }
 }

@@ -77,9 +77,7 @@ final class StatusReport {
                 .distinct()
                 .forEach(lines::add);
         output.put("conditions", status.health().alerts());
-        List<Finding> warnings = slots.stream()
-                .flatMap(each -> each.observation().divergence().stream())
-                .toList();
+        List<Finding> warnings = status.warnings();
         warnings.forEach(warning -> lines.add("  Warning    " + warning));
         output.put("warnings", warnings);
         output.put("stages", stages);

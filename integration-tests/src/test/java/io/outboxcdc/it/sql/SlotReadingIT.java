@@ -4,6 +4,7 @@ import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.read.PostgresReader;
+import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Observation;
 import io.outboxcdc.admin.internal.state.OutboxFacts;
@@ -443,6 +444,7 @@ class SlotReadingIT extends EachPostgresVersion {
                         Optional.empty(),
                         false,
                         new TimeLag(0, false),
-                        SlotMemory.begin(Instant.now())));
+                        SlotMemory.begin(Instant.now()),
+                        Cadence.CONTINUOUS));
     }
 }

@@ -238,7 +238,9 @@ public final class Actions {
         Duration standstill = Duration.between(status.observation().memory().progressed(), now);
         // A connector that makes progress releases WAL by itself.
         boolean held = status.measures().retainedBytes() >= settings.heartbeatBytes()
-                && standstill.compareTo(BETWEEN_HEARTBEATS) >= 0;
+                && standstill.compareTo(BETWEEN_HEARTBEATS.plus(
+                                status.observation().cadence().offsetFlush()))
+                        >= 0;
         boolean needed =
                 held || EscalationPolicy.EMERGENCY.isReached(status.measures().forecast());
         if (!settings.heartbeat() || !idle || lately || !needed) {

@@ -79,6 +79,11 @@ public final class ConfigurationReader {
         return configuration;
     }
 
+    /** Whether the user has listed slots. Call it before {@link #read}, which adds the default slot to the file. */
+    public static boolean namesSlots(ConfigurationFile file) {
+        return file.entries().keySet().stream().anyMatch(Option.DATABASE_SLOTS::matches);
+    }
+
     private Configuration configuration() {
         List<String> databases = entries.names(Option.DATABASES);
         List<String> clusters = entries.names(Option.CLUSTERS);

@@ -116,7 +116,7 @@ enum Option {
             "state.stalled.after",
             Kind.DURATION,
             "30s",
-            "Time without confirmed progress before a connected client counts as stalled."),
+            "Time without confirmed progress, beyond the heartbeat and offset flush intervals, that counts as a stall."),
     CATCHING_UP_LAG("state.catching.up.lag", Kind.DURATION, "15s", "Lag at which a slot is CATCHING_UP."),
     HELD_BYTES(
             "state.held.by.transaction.size", Kind.SIZE, "64MB", "Confirmed WAL that an open transaction may retain."),

@@ -46,7 +46,7 @@ function tone(state) {
   return MIDDLING.includes(state) ? "middling" : "bad";
 }
 
-/** Leaves alone what somebody has selected, and gives the focus back: an alert may hold a command to copy. */
+/** Preserves the text selection and the focus, because an alert may contain a command to copy. */
 function replaceChildren(parent, children) {
   const selection = getSelection();
   if (!selection.isCollapsed && parent.contains(selection.anchorNode)) return;
@@ -65,7 +65,7 @@ function figures(slot) {
     ["WAL retained", bytes(slot.retained_bytes)],
     ["WAL limit", slot.wal_limit_bytes ? bytes(slot.wal_limit_bytes) : "none"],
     ["Unconfirmed", bytes(slot.unconfirmed_bytes)],
-    ["Lag", (slot.lag_at_least ? "at least " : "") + duration(slot.lag_seconds)],
+    ["Delivery lag", (slot.lag_at_least ? "at least " : "") + duration(slot.lag_seconds)],
     ["Forecast", forecast(slot)],
   ];
   if (slot.heartbeat_age_seconds !== undefined) list.push(["Heartbeat age", duration(slot.heartbeat_age_seconds)]);
@@ -90,13 +90,19 @@ function showSlot(slot) {
     card.dataset.key = key;
     card.tabIndex = 0;
     const plots = element("div", "charts");
-    plots.append(...["rate", "lag", "wal"].map(name => element("div", "chart " + name)));
+    for (const [name, caption] of Object.entries(CHART_TITLES)) {
+      const figure = element("figure");
+      figure.append(element("figcaption", "", caption), element("div", "chart " + name));
+      plots.append(figure);
+    }
     card.append(element("div", "words"), plots);
     document.getElementById("slots").append(card);
   }
   const title = element("div", "title");
-  title.append(element("h3", "", key), element("span", "state " + tone(slot.state), slot.state));
-  const words = [title, element("p", "cause", slot.cause.replace(/\.$/, "") + ", for " + duration((Date.now() - slot.since) / 1000) + ".")];
+  const state = element("span", "quiet");
+  state.append(element("span", "state " + tone(slot.state), slot.state), " for " + duration(Math.max(0, Date.now() - slot.since) / 1000));
+  title.append(element("h3", "", key), state);
+  const words = [title, element("p", "cause", slot.cause.replace(/\.?$/, "."))];
   if (slot.next) words.push(element("p", "next", slot.next));
   const numbers = element("dl");
   for (const [name, value] of figures(slot)) {
@@ -217,7 +223,7 @@ async function load() {
     const response = await fetch("api/detail" + wanted, { cache: "no-store" });
     if (!response.ok) throw new Error("HTTP " + response.status);
     const detail = await response.json();
-    // Somebody may have chosen another range meanwhile.
+    // The user may have chosen another range meanwhile.
     if (range.value === wanted) show(detail);
   } catch (failure) {
     const freshness = document.getElementById("freshness");
@@ -232,7 +238,7 @@ async function refresh() {
   setTimeout(refresh, REFRESH_MS);
 }
 
-/** In the address, so that it is there after a reload, and for whoever gets the link. */
+/** Stored in the URL, so that it survives a reload and can be shared. */
 function rememberRange() {
   history.replaceState(null, "", range.value ? "#" + range.value.slice(1) : location.pathname);
   load();

@@ -28,8 +28,8 @@ class AlertTest {
                 .extracting(Alert::text)
                 .containsExactly(STATE, "The latest heartbeat is 11 min old.", STATE);
         assertThat(together.get(1).line())
-                .isEqualTo("PAGE OutboxHeartbeatDead {slot=outbox}: No heartbeat has reached Kafka for"
-                        + " five minutes. The latest heartbeat is 11 min old.");
+                .isEqualTo("PAGE OutboxHeartbeatDead {slot=outbox}: A heartbeat is"
+                        + " five minutes overdue. The latest heartbeat is 11 min old.");
     }
 
     @Test

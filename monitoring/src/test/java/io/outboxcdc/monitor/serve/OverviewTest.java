@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.admin.internal.health.HealthReport;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Observation;
 import io.outboxcdc.admin.internal.state.SampleBuilder;
@@ -50,7 +51,8 @@ class OverviewTest {
                 Optional.empty(),
                 false,
                 usual.lag(),
-                usual.memory());
+                usual.memory(),
+                Cadence.CONTINUOUS);
         SlotStatus slot =
                 new SlotStatus(new StateFinding(SlotState.OK, "", ""), usual.now(), sample, SlotStatus.Measures.NONE);
         Snapshot snapshot = new Snapshot(usual.now(), Duration.ZERO, List.of(), List.of(slot), List.of());

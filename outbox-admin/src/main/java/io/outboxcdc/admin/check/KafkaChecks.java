@@ -11,11 +11,6 @@ import java.util.Set;
 /** Whether the brokers can create the pipeline's topics and complete its transactions. */
 final class KafkaChecks {
 
-    /** Brokers do not report their release, only the metadata levels that they support. */
-    private static final int METADATA_4_3 = 30;
-
-    private static final int METADATA_4_4 = 33;
-
     private KafkaChecks() {}
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
@@ -69,12 +64,17 @@ final class KafkaChecks {
                             : "Use io.outboxcdc.router.OutboxConnector with its delivery guard, transaction.version=1, or "
                                     + atLeastOnce);
         }
-        if (kafka.metadataLevel() >= METADATA_4_3 && kafka.metadataLevel() <= METADATA_4_4) {
-            out.warn(
+        if (kafka.mayLoseTransactionMarkers() && kafka.exactlyOnceWorkers().orElse(true)) {
+            boolean transactional = kafka.exactlyOnceWorkers().isPresent() || pipeline.requiresExactlyOnce();
+            out.add(
+                    transactional ? Finding.Level.WARNING : Finding.Level.INFO,
                     "KAFKA_20734",
-                    "the brokers run Kafka 4.3 or 4.4: up to 4.3.2 and 4.4.0 they omit the transaction marker of a leaderless"
-                            + " partition, which hides or loses its events",
-                    "Run a release that fixes KAFKA-20734, a new 4.2 cluster, or " + atLeastOnce);
+                    "the brokers run Kafka 4.3 or 4.4, and the workers " + (transactional ? "use" : "may use")
+                            + " exactly-once: up to 4.3.2 and 4.4.0, a partition"
+                            + " without a leader misses its transaction marker, which blocks, loses or duplicates events",
+                    "Run a release that fixes KAFKA-20734, or a new 4.2 cluster. Otherwise deploy the at-least-once configuration, then restart"
+                            + " every worker with exactly.once.source.support=disabled and isolation.level=read_committed;"
+                            + " see docs/concepts/guarantees.md#switch-to-at-least-once.");
         }
     }
 

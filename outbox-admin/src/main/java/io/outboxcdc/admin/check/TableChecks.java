@@ -26,8 +26,7 @@ final class TableChecks {
             String problem = "table " + table + " does not exist in database " + catalog.database();
             out.on("table " + table).add(severity, "TABLE_MISSING", problem, fix);
         }
-        boolean needsTable = pipeline.routers().stream()
-                .anyMatch(router -> router.messagePrefix().isEmpty());
+        boolean needsTable = !pipeline.routers().stream().allMatch(pipeline.chain()::routesMessages);
         if (needsTable
                 && catalog.tables().isEmpty()
                 && catalog.missingTables().isEmpty()

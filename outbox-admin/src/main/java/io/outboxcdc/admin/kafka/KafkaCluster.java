@@ -5,7 +5,9 @@ import io.outboxcdc.admin.model.Pipeline;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * What the brokers report. A number is 0, and a topic or setting is absent, when the login may not read it.
@@ -13,6 +15,7 @@ import java.util.Set;
  * @param metadataLevel the highest {@code metadata.version} that a broker supports
  * @param transactionVersion the finalized level of the {@code transaction.version} feature
  * @param topics the existing topics that the pipelines write
+ * @param exactlyOnceWorkers whether the Connect workers write to it in transactions; empty if they were not asked
  */
 public record KafkaCluster(
         int brokers,
@@ -20,13 +23,48 @@ public record KafkaCluster(
         int transactionVersion,
         ConnectorSettings brokerSettings,
         Set<String> topicNames,
-        Map<String, Topic> topics) {
+        Map<String, Topic> topics,
+        Optional<Boolean> exactlyOnceWorkers) {
+
+    /** Brokers do not report their release, only the metadata levels that they support. */
+    private static final int METADATA_4_3 = 30;
+
+    private static final int METADATA_4_4 = 33;
 
     private static final Map<String, String> BROKER_NAMES = Map.of(
             "max.message.bytes", "message.max.bytes",
             "min.insync.replicas", "min.insync.replicas",
             "replication.factor", "default.replication.factor",
             "partitions", "num.partitions");
+
+    public KafkaCluster(
+            int brokers,
+            int metadataLevel,
+            int transactionVersion,
+            ConnectorSettings brokerSettings,
+            Set<String> topicNames,
+            Map<String, Topic> topics) {
+        this(brokers, metadataLevel, transactionVersion, brokerSettings, topicNames, topics, Optional.empty());
+    }
+
+    /** Whether the brokers are of a release line that has KAFKA-20734. */
+    public boolean mayLoseTransactionMarkers() {
+        return metadataLevel >= METADATA_4_3 && metadataLevel <= METADATA_4_4;
+    }
+
+    /** Adds the workers' delivery mode. {@code exactlyOnce} is called only if a check depends on it. */
+    public KafkaCluster withWorkers(Supplier<Optional<Boolean>> exactlyOnce) {
+        return mayLoseTransactionMarkers()
+                ? new KafkaCluster(
+                        brokers,
+                        metadataLevel,
+                        transactionVersion,
+                        brokerSettings,
+                        topicNames,
+                        topics,
+                        exactlyOnce.get())
+                : this;
+    }
 
     /** A topic. {@code replicas} is the lowest count among its partitions. */
     public record Topic(long partitions, long replicas, ConnectorSettings settings) {}

@@ -5,7 +5,6 @@ import io.outboxcdc.admin.kafka.KafkaCluster.Topic;
 import io.outboxcdc.admin.model.ConnectorSettings;
 import io.outboxcdc.admin.model.Pipeline;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -31,8 +30,6 @@ import static io.outboxcdc.admin.internal.kafka.KafkaClients.answer;
 /** Reads a {@link KafkaCluster}. Only listing topics is required: whatever else is refused is left out. */
 public final class KafkaClusterReader {
 
-    private static final String TIMEOUT_MILLIS = "20000";
-
     private KafkaClusterReader() {}
 
     /**
@@ -41,10 +38,8 @@ public final class KafkaClusterReader {
      * @throws KafkaException if the client settings are invalid or the topics cannot be listed
      */
     public static KafkaCluster read(Map<?, ?> client, List<Pipeline> pipelines) throws InterruptedException {
-        Properties properties = new Properties();
-        properties.putAll(client);
-        properties.setProperty(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
-        properties.setProperty(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+        Properties properties =
+                KafkaClients.withTimeout(client, KafkaClients.timeout(client).orElse(KafkaClients.TIMEOUT));
         Admin admin = Admin.create(properties);
         try {
             Set<String> names = admin.listTopics().names().get();

@@ -106,7 +106,7 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
 
     /** Whether events can be logical messages, which have no row. */
     public boolean routesMessages() {
-        return routers.stream().anyMatch(router -> router.messagePrefix().isPresent());
+        return routers.stream().anyMatch(chain()::routesMessages);
     }
 
     /** Whether {@code heartbeat.action.query} contains a keyword or name. */

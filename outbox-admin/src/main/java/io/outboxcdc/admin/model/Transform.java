@@ -55,6 +55,10 @@ record Transform(String alias, ConnectorSettings connector) {
         return after;
     }
 
+    boolean decodesMessages() {
+        return options().plugin("type").equals("DecodeLogicalDecodingMessageContent");
+    }
+
     boolean renames() {
         return options().plugin("type").matches("(Regex|Timestamp|ByLogicalTable|ToLogicalTopic)Router");
     }

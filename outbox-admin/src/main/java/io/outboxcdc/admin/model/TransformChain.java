@@ -43,6 +43,11 @@ public record TransformChain(Pipeline pipeline) {
         return pipeline.routers().stream().flatMap(this::after).anyMatch(Transform::renames);
     }
 
+    /** Whether the router gets events from logical messages: by itself, or decoded by Debezium's transform before it. */
+    public boolean routesMessages(Router router) {
+        return router.messagePrefix().isPresent() || before(router).anyMatch(Transform::decodesMessages);
+    }
+
     /** The topics that hold dead letters only. */
     public List<String> deadLetterTopics() {
         List<String> shared = sharedTopics();
@@ -105,10 +110,7 @@ public record TransformChain(Pipeline pipeline) {
     /** The table's changes as they arrive at the router. */
     public Destination changes(Router router, TableId table) {
         String name = (table.schema() + delimiter() + table.name()).replaceAll("[^\\w.-]", "_");
-        return follow(
-                all().takeWhile(transform -> !transform.alias().equals(router.alias())),
-                pipeline.topicPrefix().orElse("*") + delimiter() + name,
-                Input.CHANGE);
+        return follow(before(router), pipeline.topicPrefix().orElse("*") + delimiter() + name, Input.CHANGE);
     }
 
     private Stream<Destination> deadLetters() {
@@ -130,6 +132,10 @@ public record TransformChain(Pipeline pipeline) {
             destination = transform.apply(destination, input);
         }
         return destination;
+    }
+
+    private Stream<Transform> before(Router router) {
+        return all().takeWhile(transform -> !transform.alias().equals(router.alias()));
     }
 
     private Stream<Transform> after(Router router) {

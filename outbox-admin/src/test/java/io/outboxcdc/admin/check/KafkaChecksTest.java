@@ -25,6 +25,7 @@ class KafkaChecksTest {
     private int transactions = 1;
     private Optional<Boolean> guarded = Optional.of(true);
     private int metadata = 29;
+    private Optional<Boolean> exactlyOnceWorkers = Optional.empty();
     private Set<String> names = Set.of();
 
     @ParameterizedTest
@@ -33,6 +34,18 @@ class KafkaChecksTest {
         metadata = level;
 
         assertThat(findings()).hasSize(warnings).noneMatch(Finding::blocksDeployment);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, [WARNING]", "false, []", ", [INFO]"})
+    void theWorkersDecideWhetherAnAtLeastOnceConfigurationAvoidsThat(Boolean exactlyOnce, String severities) {
+        metadata = 33;
+        exactlyOnceWorkers = Optional.ofNullable(exactlyOnce);
+
+        assertThat(findings("exactly.once.support=requested").stream()
+                        .map(Finding::severity)
+                        .toList())
+                .hasToString(severities);
     }
 
     @Test
@@ -158,7 +171,8 @@ class KafkaChecksTest {
     }
 
     private List<Finding> findings(String... changes) {
-        KafkaCluster kafka = new KafkaCluster(3, metadata, transactions, new ConnectorSettings(broker), names, topics);
+        KafkaCluster kafka = new KafkaCluster(
+                3, metadata, transactions, new ConnectorSettings(broker), names, topics, exactlyOnceWorkers);
         Facts.Connector deployed = new Facts.Connector("outbox", "RUNNING", "", Shipped.with(changes), guarded);
         return Checks.run(
                 deployed.pipeline(), new Facts("outbox", List.of(deployed), Optional.empty(), Optional.of(kafka)));

@@ -7,6 +7,7 @@ import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.read.TableFindings;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
@@ -40,7 +41,14 @@ final class DatabaseReview {
     /** Empty when the database cannot be read, which adds a finding. */
     Optional<Catalog> catalog(List<Finding> findings) {
         try (Connection connection = database.connect()) {
-            return Optional.of(new CatalogReader(connection).read(Pipeline.of(settings)));
+            Catalog catalog = new CatalogReader(connection).read(Pipeline.of(settings));
+            connection.setAutoCommit(false);
+            for (CatalogTable table : catalog.tables()) {
+                Sql.execute(connection, "SET LOCAL statement_timeout = '5s'");
+                findings.addAll(TableFindings.read(connection, table.id(), slot));
+                connection.rollback();
+            }
+            return Optional.of(catalog);
         } catch (SQLException e) {
             findings.add(unreadable(e));
             return Optional.empty();

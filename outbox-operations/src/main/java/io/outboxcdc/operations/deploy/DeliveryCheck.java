@@ -3,6 +3,9 @@ package io.outboxcdc.operations.deploy;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.internal.state.Cadence;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
 
 import java.time.Duration;
@@ -22,6 +25,7 @@ final class DeliveryCheck {
 
     private static final Duration WITHOUT_HEARTBEAT = Duration.ofSeconds(15);
     private static final long FREQUENT_HEARTBEAT_MILLIS = 30_000;
+    private static final Duration FREQUENT_CONFIRMATION = Duration.ofSeconds(90);
     private static final String QUERY = "heartbeat.action.query";
 
     private final ConnectClient connect;
@@ -29,13 +33,19 @@ final class DeliveryCheck {
     private final Pipeline pipeline;
     private final boolean expected;
 
-    DeliveryCheck(ConnectClient connect, DeploymentRequest request, List<Finding> findings) {
+    DeliveryCheck(ConnectClient connect, DeploymentRequest request, Deployment.Plan plan) {
         this.connect = connect;
         this.request = request;
         this.pipeline = Pipeline.of(request.settings());
+        WorkerSettings worker = plan.existing()
+                .flatMap(found -> found.offset().value())
+                .flatMap(stored -> stored)
+                .map(StoredOffset::worker)
+                .orElse(WorkerSettings.UNKNOWN);
         this.expected = pipeline.sendsHeartbeats()
+                && Cadence.of(pipeline, worker).confirmationInterval().compareTo(FREQUENT_CONFIRMATION) <= 0
                 && pipeline.settings().number("heartbeat.interval.ms").orElse(0L) <= FREQUENT_HEARTBEAT_MILLIS
-                && findings.stream().noneMatch(finding -> finding.code().equals(QUERY));
+                && plan.problems().stream().noneMatch(finding -> finding.code().equals(QUERY));
     }
 
     /** Waits for the position to advance. Returns no finding if it does, and an error if heartbeats should have advanced it. */
@@ -62,7 +72,9 @@ final class DeliveryCheck {
                         : Finding.warning(
                                 "DELIVERY_NOT_SEEN",
                                 connector,
-                                problem + ", which is normal for an idle outbox without a frequent " + QUERY,
+                                problem
+                                        + ", which is normal with a long offset.flush.interval.ms, and for an idle outbox without a frequent "
+                                        + QUERY,
                                 "Write an event, then run outboxctl verify."));
     }
 

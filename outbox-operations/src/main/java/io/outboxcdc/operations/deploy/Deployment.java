@@ -101,7 +101,10 @@ public final class Deployment {
         ignored.addAll(deployed);
         Map<String, String> meant = WorkerReview.withCorrectedNames(request.settings(), check, ignored);
         Facts facts = request.facts(
-                meant, all.values().stream().map(ConnectorFacts::forChecks).toList(), problems);
+                meant,
+                all.values().stream().map(ConnectorFacts::forChecks).toList(),
+                () -> connectReader.usesExactlyOnce(Pipeline.of(meant)),
+                problems);
         problems.addAll(Checks.run(Pipeline.of(meant), facts));
         if (facts.database().isPresent()) {
             // The offset may be another pipeline's, and then advice to delete it would do harm.
@@ -160,7 +163,7 @@ public final class Deployment {
     /** Waits for progress; returns no finding if it was observed. */
     public List<Finding> awaitProgress(Plan plan, Consumer<String> status) {
         try {
-            return request.applyAccepted(new DeliveryCheck(connect, request, plan.problems()).await(status));
+            return request.applyAccepted(new DeliveryCheck(connect, request, plan).await(status));
         } catch (OperationException | ConnectRestException e) {
             throw new OperationException(explain(e), e);
         }

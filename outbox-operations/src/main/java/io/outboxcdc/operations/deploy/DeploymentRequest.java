@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * A connector to deploy.
@@ -28,11 +29,23 @@ public record DeploymentRequest(
     /** Reads the database and Kafka for a configuration. A source that cannot be read adds a finding. */
     public Facts facts(Map<String, String> config, List<Facts.Connector> connectors, List<Finding> findings)
             throws InterruptedException {
+        return facts(config, connectors, Optional::empty, findings);
+    }
+
+    Facts facts(
+            Map<String, String> config,
+            List<Facts.Connector> connectors,
+            Supplier<Optional<Boolean>> exactlyOnceWorkers,
+            List<Finding> findings)
+            throws InterruptedException {
         return new Facts(
                 name,
                 connectors,
                 database.flatMap(address -> new DatabaseReview(address, config).catalog(findings)),
-                kafka.isPresent() ? KafkaReview.read(kafka.get(), Pipeline.of(config), findings) : Optional.empty());
+                kafka.isPresent()
+                        ? KafkaReview.read(kafka.get(), Pipeline.of(config), findings)
+                                .map(cluster -> cluster.withWorkers(exactlyOnceWorkers))
+                        : Optional.empty());
     }
 
     /** Downgrades the accepted findings. */

@@ -24,7 +24,11 @@ final class KafkaReview {
         } catch (KafkaException e) {
             String problem = "cannot list Kafka's topics: " + Objects.toString(e.getMessage(), "no response");
             findings.add(Finding.error(
-                    "KAFKA", "brokers", problem, "Correct --bootstrap-servers, or omit it to skip the Kafka checks."));
+                    "KAFKA",
+                    "brokers",
+                    problem,
+                    "Correct --bootstrap-servers, or omit it to skip the Kafka checks."
+                            + " After a timeout, raise default.api.timeout.ms in --kafka-config."));
             return Optional.empty();
         }
     }

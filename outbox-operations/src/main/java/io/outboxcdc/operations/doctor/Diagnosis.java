@@ -7,18 +7,14 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.admin.internal.health.StatusObserver;
-import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
-import io.outboxcdc.admin.internal.read.KafkaReader;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.deploy.Deployment;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
-import org.apache.kafka.common.KafkaException;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,11 +56,15 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
 
     /** One for each deployed connector that the target's name stands for. */
     public static List<Diagnosis> ofShards(
-            ConnectTarget cluster, DeploymentRequest request, boolean awaitProgress, Consumer<String> status)
+            ConnectTarget cluster,
+            DeploymentRequest request,
+            Duration timeout,
+            boolean awaitProgress,
+            Consumer<String> status)
             throws InterruptedException {
         // Concurrently, so that the timeouts do not add up.
         CompletableFuture<Optional<Finding>> kafka = CompletableFuture.supplyAsync(() -> kafkaOutage(request));
-        Reading<Map<String, ConnectorFacts>> all = new ConnectReader(cluster, StatusObserver.OUTAGE).read();
+        Reading<Map<String, ConnectorFacts>> all = new ConnectReader(cluster, timeout).read();
         Optional<Finding> outage = kafka.join();
         DeploymentRequest target = available(request, outage);
         List<ConnectorFacts> shards = ConnectorFacts.withShards(all.value().orElse(Map.of()), target.name());
@@ -75,8 +75,8 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
             }
             return List.of(new Diagnosis(Pipeline.of(Map.of()), findings).with(outage));
         }
-        Optional<Finding> obstacle = outage.or(
-                () -> workerOutage(cluster, shards.get(0).name(), target.kafka().isPresent()));
+        Optional<Finding> obstacle = outage.or(() -> workerOutage(
+                client(cluster, timeout), shards.get(0).name(), target.kafka().isPresent()));
         List<Diagnosis> diagnoses = new ArrayList<>();
         for (ConnectorFacts found : shards) {
             DeploymentRequest deployed = new DeploymentRequest(
@@ -102,26 +102,17 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
     }
 
     private static Optional<Finding> kafkaOutage(DeploymentRequest target) {
-        try {
-            target.kafka().ifPresent(KafkaReader::requireReachable);
-            return Optional.empty();
-        } catch (KafkaException e) {
-            return Optional.of(Finding.error(
-                    "KAFKA",
-                    "brokers",
-                    KafkaClients.failure(target.kafka().orElseThrow(), e),
-                    "Start the brokers, or correct --bootstrap-servers."));
-        }
+        return target.kafka().flatMap(KafkaOutage::check);
     }
 
     /** A worker without Kafka still lists its connectors. If Kafka is known to be up, a slow offset request is no sign of an outage. */
-    private static Optional<Finding> workerOutage(ConnectTarget cluster, String connector, boolean kafkaIsUp) {
+    private static Optional<Finding> workerOutage(ConnectClient connect, String connector, boolean kafkaIsUp) {
         try {
-            client(cluster, StatusObserver.OUTAGE)
-                    .get(ConnectClient.path(connector) + (kafkaIsUp ? "/config" : "/offsets"));
+            connect.get(ConnectClient.path(connector) + (kafkaIsUp ? "/config" : "/offsets"));
             return Optional.empty();
         } catch (ConnectRestException e) {
-            String fix = "Check the brokers and the worker's log."
+            String fix = (e.isTimeout() ? "If the worker is busy, raise --timeout. " : "")
+                    + "Check the brokers and the worker's log."
                     + (kafkaIsUp ? "" : " If the offsets topic is large, pass --bootstrap-servers.");
             return e.status() == 0
                     ? Optional.of(Finding.error("KAFKA_CONNECT", "worker", String.valueOf(e.getMessage()), fix))
@@ -173,12 +164,12 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
                         "connector " + name,
                         "there is no connector " + name + " among " + others.keySet(),
                         "Correct --connector, or run outboxctl deploy."))
-                .orElseGet(
-                        () -> Finding.error(
-                                "KAFKA_CONNECT",
-                                "worker",
-                                all.reason().orElse(""),
-                                "Start the worker, or correct --connect-url. --connector-config FILE also checks the settings and topics without it."));
+                .orElseGet(() -> Finding.error(
+                        "KAFKA_CONNECT",
+                        "worker",
+                        all.reason().orElse(""),
+                        "Check the worker and --connect-url, or raise --timeout if the request timed out."
+                                + " --connector-config FILE also checks the settings and topics without it."));
     }
 
     private static Optional<Finding> state(ConnectorFacts connector) {

@@ -110,13 +110,9 @@ public enum AlertRule {
                     .and(above(Metric.HELD_BEFORE_CONFIRM_BYTES, 1e9).or(above(Metric.RETAINED_RATIO, 0.1))),
             Hold.MINUTES_5,
             "An open transaction is retaining WAL"),
-    HEARTBEAT_OLD(
-            WARNING, above(Metric.HEARTBEAT_AGE_SECONDS, 60), Hold.NONE, "No heartbeat has reached Kafka for a minute"),
+    HEARTBEAT_OLD(WARNING, above(Metric.HEARTBEAT_OVERDUE_SECONDS, 60), Hold.NONE, "A heartbeat is a minute overdue"),
     HEARTBEAT_DEAD(
-            PAGE,
-            above(Metric.HEARTBEAT_AGE_SECONDS, 300),
-            Hold.NONE,
-            "No heartbeat has reached Kafka for five minutes"),
+            PAGE, above(Metric.HEARTBEAT_OVERDUE_SECONDS, 300), Hold.NONE, "A heartbeat is five minutes overdue"),
     LAG_HIGH(WARNING, above(Metric.LAG_SECONDS, 60), Hold.MINUTES_5, "Delivery lag is high"),
     LAG_VERY_HIGH(PAGE, above(Metric.LAG_SECONDS, 900), Hold.NONE, "Delivery lag exceeds 15 minutes"),
     SPILL_STORM(

@@ -128,6 +128,10 @@ public record Stage(String name, Health health, String detail) {
     public static Stage consumers(Reading<Long> parked, List<GroupLag> lags) {
         Stage inbox = counted("Consumers", parked, "parked inbox message");
         String lag = Words.count(lags.stream().mapToLong(GroupLag::records).sum(), "record");
+        if (lags.isEmpty() && inbox.health == HEALTHY) {
+            // That no message is parked does not show that a consumer exists.
+            return new Stage(inbox.name, NOT_MONITORED, inbox.detail + "; no group observed");
+        }
         return lags.isEmpty() ? inbox : new Stage(inbox.name, inbox.health, inbox.detail + "; lag " + lag);
     }
 

@@ -1,6 +1,8 @@
 package io.outboxcdc.admin.internal.health;
 
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.metric.KafkaHistory;
 import io.outboxcdc.admin.internal.metric.Measurements;
 import io.outboxcdc.admin.internal.read.ConnectReader;
@@ -42,10 +44,25 @@ public final class StatusObserver implements AutoCloseable {
     /** How long a source may be unavailable before that is reported. */
     public static final Duration OUTAGE = Duration.ofSeconds(4);
 
+    /** Faults that no stage shows. Advice on the configuration is left to {@code doctor}. */
+    private static final Set<String> WARNINGS =
+            Set.of("HISTORY_DIVERGED", "KAFKA_20734", "RETENTION_BLOCKED", "RETENTION_OVERDUE");
+
     private static final int SAMPLES_PER_STATUS = 4;
 
+    /** Slightly longer than it takes to recognize a stall. */
+    private static final Duration SHORTEST_WAIT =
+            Thresholds.USUAL.stalledAfter().plusSeconds(5);
+
+    private static final Duration LONGEST_WAIT = Duration.ofMinutes(3);
+
     /** The shards share the {@code backlog}, and the {@code rate} of events written per second. */
-    public record Status(HealthReport health, List<SlotStatus> slots, Backlog backlog, Optional<Double> rate) {
+    public record Status(
+            HealthReport health,
+            List<SlotStatus> slots,
+            Backlog backlog,
+            Optional<Double> rate,
+            List<Finding> warnings) {
 
         public SlotStatus worstShard() {
             return Collections.max(
@@ -63,13 +80,14 @@ public final class StatusObserver implements AutoCloseable {
     private final String firstShard;
     private Instant lastAvailable = started;
     private Optional<InsertCount> baseline = Optional.empty();
+    private Duration defaultWait = SHORTEST_WAIT;
     private int samples;
     private int failures;
 
     /** Throws {@link IllegalArgumentException} if the request identifies no slot. */
     public StatusObserver(StatusRequest request) {
         Reading<Map<String, ConnectorFacts>> deployed = request.cluster()
-                .map(cluster -> new ConnectReader(cluster, OUTAGE).read())
+                .map(cluster -> new ConnectReader(cluster, request.timeout().orElse(OUTAGE)).read())
                 .orElse(Reading.known(Map.of()));
         List<ExpectedSlot> slots = request.expectedSlots(deployed.value().orElse(Map.of()));
         Set<String> connectors = slots.stream()
@@ -90,7 +108,8 @@ public final class StatusObserver implements AutoCloseable {
         sources = new Sources(
                 List.of(database),
                 request.cluster().map(cluster -> cluster.watching(connectors)).stream()
-                        .toList());
+                        .toList(),
+                request.timeout().orElse(ConnectReader.TIMEOUT));
         deployed.reason()
                 .ifPresent(reason ->
                         sources.reportFailure(request.cluster().orElseThrow().name(), reason));
@@ -99,11 +118,20 @@ public final class StatusObserver implements AutoCloseable {
         counts = new UnresolvedCounts(database, slot -> slot.equals(slots.get(0)) ? request.kafka() : Map.of());
     }
 
+    /** The time in which the slots sampled so far either catch up or count as stalled. */
+    public Duration defaultWait() {
+        return Collections.min(List.of(defaultWait, LONGEST_WAIT));
+    }
+
     /** Takes a sample, and returns a status if one is due. Slots have {@code wait} from the start to catch up, except in an outage. */
     public Optional<Status> sample(Duration wait) {
         sources.database(StatusRequest.DATABASE).expireTableStatistics();
         Snapshot snapshot = sampler.sample();
         kafka.take(snapshot);
+        defaultWait = SHORTEST_WAIT.plus(snapshot.slots().stream()
+                .map(slot -> slot.observation().cadence().confirmationDelay())
+                .max(Comparator.naturalOrder())
+                .orElseThrow());
         Observation first = snapshot.slots().get(0).observation();
         first.server().value().ifPresent(server -> counts.refresh(server.publications()));
         Optional<InsertCount> inserts = first.server()
@@ -122,6 +150,9 @@ public final class StatusObserver implements AutoCloseable {
         }
         samples = 0;
         counts.await(outage ? Duration.ofMillis(400) : Duration.ofMinutes(10));
+        if (!outage) {
+            sources.awaitKafkaSettings(KafkaClients.TIMEOUT);
+        }
         Backlog backlog = backlog();
         Map<String, Backlog> backlogs = new HashMap<>(counts.backlogs());
         backlogs.replaceAll((shard, own) -> backlog);
@@ -131,13 +162,22 @@ public final class StatusObserver implements AutoCloseable {
                 HealthReport.of(snapshot, backlogs, alerts),
                 snapshot.slots(),
                 backlog,
-                inserts.flatMap(now -> baseline.flatMap(now::perSecondSince))));
+                inserts.flatMap(now -> baseline.flatMap(now::perSecondSince)),
+                warnings(snapshot)));
     }
 
     @Override
     public void close() {
         counts.close();
         sources.close();
+    }
+
+    private List<Finding> warnings(Snapshot snapshot) {
+        return snapshot.slots().stream()
+                .flatMap(slot -> sampler.findings(slot.observation()).stream())
+                .filter(finding -> finding.severity() != Finding.Level.INFO && WARNINGS.contains(finding.code()))
+                .distinct()
+                .toList();
     }
 
     private Backlog backlog() {

@@ -14,6 +14,7 @@ import io.outboxcdc.sql.PipelineNames;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * The pipeline that {@code outboxctl status} is asked about.
  *
  * @param kafka client settings; empty if Kafka is not given
+ * @param timeout for a response from Connect
  */
 public record StatusRequest(
         DatabaseAddress database,
@@ -32,7 +34,8 @@ public record StatusRequest(
         Map<String, String> kafka,
         String connector,
         Optional<String> slot,
-        Optional<String> table) {
+        Optional<String> table,
+        Optional<Duration> timeout) {
 
     static final String DATABASE = "main";
     private static final String DEFAULT = "outbox";
@@ -97,7 +100,7 @@ public record StatusRequest(
         if (pipeline.isEmpty() && slot.isEmpty() && published.isEmpty()) {
             throw unidentified();
         }
-        if (published.contains(TableId.parse(DEFAULT))) {
+        if (published.contains(TableId.parse(DEFAULT)) && !routesOnlyOthers(pipeline, published)) {
             return DEFAULT;
         }
         Stream<TableId> tables = pipeline.isEmpty()
@@ -106,6 +109,12 @@ public record StatusRequest(
                         catalog.outboxTables(pipeline.get()).stream().map(CatalogTable::id),
                         pipeline.get().namedTables().stream());
         return tables.findFirst().map(TableId::sql).orElse(DEFAULT);
+    }
+
+    private static boolean routesOnlyOthers(Optional<Pipeline> pipeline, List<TableId> published) {
+        return pipeline.filter(found -> !found.isOutbox(TableId.parse(DEFAULT))
+                        && published.stream().anyMatch(found::isOutbox))
+                .isPresent();
     }
 
     private IllegalArgumentException unidentified() {

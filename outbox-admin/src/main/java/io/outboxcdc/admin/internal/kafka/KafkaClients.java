@@ -45,6 +45,23 @@ public final class KafkaClients {
         return settings;
     }
 
+    /** The user's {@code default.api.timeout.ms}, if it is set and valid. */
+    public static Optional<Duration> timeout(Map<?, ?> client) {
+        return Optional.ofNullable(client.get(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG))
+                .map(value -> value.toString().strip())
+                .filter(millis -> millis.matches("[1-9]\\d{0,8}"))
+                .map(millis -> Duration.ofMillis(Long.parseLong(millis)));
+    }
+
+    /** A copy whose calls and single requests both have this timeout. */
+    public static Properties withTimeout(Map<?, ?> client, Duration timeout) {
+        Properties settings = new Properties();
+        settings.putAll(client);
+        settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, Long.toString(timeout.toMillis()));
+        settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(timeout.toMillis()));
+        return settings;
+    }
+
     /** Throws {@link KafkaException} unless Kafka answers in time. */
     public static void check(Properties client) {
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(settings(client))) {

@@ -159,6 +159,13 @@ public final class Measurements {
         }
         String key = status.expected().key();
         add(Metric.HEARTBEAT_AGE_SECONDS, extras.watch().heartbeatAge(key, snapshot.time()));
+        add(
+                Metric.HEARTBEAT_OVERDUE_SECONDS,
+                extras.watch()
+                        .heartbeatAge(
+                                key,
+                                snapshot.time()
+                                        .minus(status.observation().cadence().heartbeat())));
         add(Metric.DEAD_LETTERS, extras.watch().deadLetters(key));
         add(Metric.DEAD_LETTERS_RECENTLY, extras.watch().deadLettersRecently(key, snapshot.time()));
     }

@@ -9,6 +9,8 @@ import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.WorkerSettings;
+import io.outboxcdc.admin.model.Pipeline;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -26,7 +28,7 @@ import java.util.stream.StreamSupport;
 /** Reads a Connect cluster: all connectors in one request, and the offsets of those that are watched. Not thread-safe. */
 public final class ConnectReader {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    public static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** How much longer a request for an offset may continue in the background. */
     private static final Duration FOR_OFFSETS = Duration.ofSeconds(30);
@@ -38,6 +40,7 @@ public final class ConnectReader {
 
     private final ConnectTarget target;
     private final ConnectClient client;
+    private final ConnectClient slowClient;
     private final OffsetRequests requests;
 
     /** The resolved {@code topic.prefix} of connectors that take it from a config provider. */
@@ -47,12 +50,11 @@ public final class ConnectReader {
         this(target, TIMEOUT);
     }
 
-    public ConnectReader(ConnectTarget target, Duration bound) {
+    public ConnectReader(ConnectTarget target, Duration timeout) {
         this.target = target;
-        this.client = new ConnectClient(target.url(), target.user(), target.password(), bound);
-        ConnectClient patient =
-                new ConnectClient(target.url(), target.user(), target.password(), bound.plus(FOR_OFFSETS));
-        this.requests = new OffsetRequests(target.url(), bound, connector -> offset(patient, connector));
+        this.client = new ConnectClient(target.url(), target.user(), target.password(), timeout);
+        this.slowClient = new ConnectClient(target.url(), target.user(), target.password(), timeout.plus(FOR_OFFSETS));
+        this.requests = new OffsetRequests(target.url(), timeout, this::requestOffset);
     }
 
     /** All connectors by name, with freshly requested offsets. */
@@ -80,6 +82,26 @@ public final class ConnectReader {
             return Reading.known(found);
         } catch (ConnectRestException e) {
             return Reading.unknown(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * Whether the workers run source tasks in transactions; empty if they do not answer. The REST API reveals that only when it validates a
+     * configuration that requires exactly-once. This one names no database, so the worker connects to none.
+     */
+    public Optional<Boolean> usesExactlyOnce(Pipeline pipeline) {
+        String key = "exactly.once.support";
+        Map<String, String> probe = Map.of(
+                "connector.class", pipeline.settings().text("connector.class").orElse(""), key, "required");
+        try {
+            return StreamSupport.stream(
+                            slowClient.validate("delivery-mode-check", probe).spliterator(), false)
+                    .filter(setting -> setting.at("/value/name").asText().equals(key))
+                    .findFirst()
+                    .map(setting ->
+                            !setting.at("/value/errors").toString().contains("worker does not have exactly-once"));
+        } catch (ConnectRestException e) {
+            return Optional.empty();
         }
     }
 
@@ -128,23 +150,23 @@ public final class ConnectReader {
         return config;
     }
 
-    private Reading<Optional<StoredOffset>> offset(ConnectClient patient, ConnectorFacts connector) {
+    private Reading<Optional<StoredOffset>> requestOffset(ConnectorFacts connector) {
         String name = connector.name();
         String prefix = connector.config().getOrDefault(PREFIX, "");
         try {
-            JsonNode answer = patient.get(ConnectClient.path(name) + "/offsets");
+            JsonNode response = slowClient.get(ConnectClient.path(name) + "/offsets");
             if (prefix.contains(REFERENCE)) {
-                farthest(answer).ifPresent(found -> prefixes.put(name, found));
+                farthest(response).ifPresent(found -> prefixes.put(name, found));
             }
-            return Reading.known(stored(answer, prefixes.getOrDefault(name, prefix)));
+            return Reading.known(stored(response, prefixes.getOrDefault(name, prefix)));
         } catch (ConnectRestException e) {
             return Reading.unknown(String.valueOf(e.getMessage()));
         }
     }
 
     /** The current prefix is the one with the highest offset. */
-    private static Optional<String> farthest(JsonNode answer) {
-        return StreamSupport.stream(answer.path("offsets").spliterator(), false)
+    private static Optional<String> farthest(JsonNode response) {
+        return StreamSupport.stream(response.path("offsets").spliterator(), false)
                 .max(Comparator.comparingLong(partition -> offset(partition.path("offset"))
                         .farthest()
                         .map(Lsn::position)
@@ -157,8 +179,8 @@ public final class ConnectReader {
     }
 
     /** The offset under the connector's own {@code topic.prefix}: Connect keeps those of former prefixes too. */
-    static Optional<StoredOffset> stored(JsonNode answer, String prefix) {
-        for (JsonNode partition : answer.path("offsets")) {
+    static Optional<StoredOffset> stored(JsonNode response, String prefix) {
+        for (JsonNode partition : response.path("offsets")) {
             if (server(partition).equals(prefix)) {
                 return Optional.of(offset(partition.path("offset")));
             }
@@ -177,10 +199,17 @@ public final class ConnectReader {
                 time,
                 Optional.of(json.path("outbox_timeline").asInt()).filter(timeline -> timeline > 0),
                 divergence(json),
-                Optional.of(json.path("delivery_guard"))
-                        .filter(JsonNode::isBoolean)
-                        .map(JsonNode::asBoolean),
-                Optional.ofNullable(json.path("outbox_system_id").textValue()));
+                flag(json, "delivery_guard"),
+                Optional.ofNullable(json.path("outbox_system_id").textValue()),
+                new WorkerSettings(
+                        flag(json, "exactly_once"),
+                        Optional.of(json.path("offset_flush_interval_ms").asLong())
+                                .filter(millis -> millis > 0)
+                                .map(Duration::ofMillis)));
+    }
+
+    private static Optional<Boolean> flag(JsonNode json, String field) {
+        return Optional.of(json.path(field)).filter(JsonNode::isBoolean).map(JsonNode::asBoolean);
     }
 
     private static Optional<Divergence> divergence(JsonNode json) {

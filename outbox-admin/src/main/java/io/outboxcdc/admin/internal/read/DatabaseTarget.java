@@ -26,6 +26,11 @@ public record DatabaseTarget(
         Optional<String> systemIdentifier,
         List<String> standbyUrls) {
 
+    public DatabaseTarget watching(List<ExpectedSlot> others) {
+        return new DatabaseTarget(
+                name, jdbcUrl, user, password, others, walPath, walVolumeBytes, systemIdentifier, standbyUrls);
+    }
+
     @Override
     public String toString() {
         return "database " + name + " as " + user;

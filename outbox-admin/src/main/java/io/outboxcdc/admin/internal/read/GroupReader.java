@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.state.GroupLag;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -40,29 +41,28 @@ public final class GroupReader implements AutoCloseable {
 
     public GroupReader(Map<String, String> kafka, List<String> groups) {
         this.groups = groups;
-        this.settings = settings(kafka);
+        this.settings = settings(
+                KafkaClients.withTimeout(kafka, KafkaClients.timeout(kafka).orElse(TIMEOUT)));
         settings.put(AdminClientConfig.CLIENT_ID_CONFIG, PostgresReader.APPLICATION_NAME);
-        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, Long.toString(TIMEOUT.toMillis()));
-        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(TIMEOUT.toMillis()));
     }
 
     /** The consumer settings that apply to an admin client, including those of config providers and login plugins. */
     public static Properties settings(Map<?, ?> kafka) {
-        Properties understood = new Properties();
+        Properties adminSettings = new Properties();
         kafka.forEach((key, value) -> {
             String name = String.valueOf(key);
             if (AdminClientConfig.configNames().contains(name)
                     || !ConsumerConfig.configNames().contains(name)) {
-                understood.put(name, value);
+                adminSettings.put(name, value);
             }
         });
-        return understood;
+        return adminSettings;
     }
 
     /** Empty if Kafka is unavailable, rather than stale. */
     public List<GroupLag> read() {
         try {
-            List<GroupLag> lags = ask(open());
+            List<GroupLag> lags = readLags(open());
             lastWarning = "";
             return lags;
         } catch (KafkaException | ExecutionException e) {
@@ -97,7 +97,7 @@ public final class GroupReader implements AutoCloseable {
         return existing;
     }
 
-    private List<GroupLag> ask(Admin open) throws ExecutionException, InterruptedException {
+    private List<GroupLag> readLags(Admin open) throws ExecutionException, InterruptedException {
         Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = open.listConsumerGroupOffsets(groups.stream()
                         .collect(Collectors.toMap(group -> group, group -> new ListConsumerGroupOffsetsSpec())))
                 .all()

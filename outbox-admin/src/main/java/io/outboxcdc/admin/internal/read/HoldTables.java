@@ -24,7 +24,7 @@ public record HoldTables(List<TableId> outboxes) {
             SELECT count(*), coalesce(sum(events), 0) FROM (
                 SELECT count(*) FILTER (WHERE reason IS NULL) AS events FROM %s AS waiting WHERE NOT releasing GROUP BY aggregate_id) AS held""";
 
-    /** Unless the pipeline is known to hold, tables that the role cannot read are omitted. */
+    /** Unless the pipeline is known to hold aggregates, tables that the role cannot read are omitted. */
     public static HoldTables of(Connection connection, Predicate<TableId> isOutbox, boolean holds) throws SQLException {
         return new HoldTables(
                 Sql.list(connection, FIND, row -> new TableId(row.getString(1), row.getString(2)), holds).stream()

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.KafkaFacts;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
@@ -38,12 +39,14 @@ public final class KafkaReader implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaReader.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration FIRST_CONTACT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final int MAX_POLLS = 20;
     private static final Pattern TOPIC_SETTING = Pattern.compile(
             "topic\\.(delimiter|heartbeat\\.name)|topic\\.(heartbeat\\.)?prefix|transforms(\\.[^.]+\\.(type|dead\\.letter\\.topic"
                     + "|predicate|negate|(topic\\.)?(regex|replacement|format)))?|predicates\\.[^.]+\\.(type|pattern|name)|connector\\.class");
 
+    private final Duration timeout;
     private final Properties settings = new Properties();
     private final Map<TopicPartition, List<String>> connectorsOf = new HashMap<>();
     private final Heartbeats heartbeats = new Heartbeats();
@@ -55,26 +58,28 @@ public final class KafkaReader implements AutoCloseable {
     private @Nullable Consumer<byte[], byte[]> consumer;
     private boolean first = true;
     private int failures;
-    private String told = "";
+    private String lastWarning = "";
 
     public KafkaReader(Map<String, String> kafka) {
-        settings.putAll(KafkaClients.settings(kafka));
+        timeout = KafkaClients.timeout(kafka).orElse(TIMEOUT);
+        settings.putAll(KafkaClients.settings(KafkaClients.withTimeout(kafka, timeout)));
         settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "latest");
         settings.put(ConsumerConfig.CLIENT_ID_CONFIG, PostgresReader.APPLICATION_NAME);
-        settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, Long.toString(TIMEOUT.toMillis()));
-        settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(TIMEOUT.toMillis()));
         settings.put(ConsumerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, "5000");
     }
 
     KafkaReader(Consumer<byte[], byte[]> consumer) {
         this.consumer = consumer;
+        this.timeout = TIMEOUT;
     }
 
-    /** Throws {@link KafkaException} unless Kafka answers within five seconds. */
+    /** Throws {@link KafkaException} unless Kafka answers within {@link #firstContactTimeout}. */
     public static void requireReachable(Map<?, ?> kafka) {
-        Properties client = KafkaClients.settings(kafka);
-        client.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, "5000");
-        KafkaClients.check(client);
+        KafkaClients.check(KafkaClients.withTimeout(kafka, firstContactTimeout(kafka)));
+    }
+
+    public static Duration firstContactTimeout(Map<?, ?> kafka) {
+        return KafkaClients.timeout(kafka).orElse(FIRST_CONTACT_TIMEOUT);
     }
 
     /** Cumulative facts by connector name. */
@@ -84,7 +89,9 @@ public final class KafkaReader implements AutoCloseable {
             assign(open, connectors);
             poll(open);
         } catch (KafkaException e) {
-            String failure = (e instanceof RetriableException ? "Kafka does not answer: " : "Kafka cannot be read: ")
+            String failure = (e instanceof RetriableException
+                            ? "Kafka does not answer within " + Words.duration(timeout) + ": "
+                            : "Kafka cannot be read: ")
                     + e.getMessage()
                     // A failure to create the client has its reason in the cause.
                     + (e.getCause() instanceof KafkaException cause ? ": " + cause.getMessage() : "");
@@ -92,7 +99,7 @@ public final class KafkaReader implements AutoCloseable {
             return Reading.unknown(failure);
         }
         failures = 0;
-        told = "";
+        lastWarning = "";
         Instant now = Instant.now();
         return Reading.known(connectors.stream()
                 .collect(Collectors.toMap(
@@ -106,9 +113,9 @@ public final class KafkaReader implements AutoCloseable {
     /** Logs each reason once. Skips the first failure, which is common at startup. */
     private void warnOnce(String failure) {
         failures++;
-        if (failures > 1 && !failure.equals(told)) {
+        if (failures > 1 && !failure.equals(lastWarning)) {
             LOG.warn("Cannot read heartbeats and dead letters. {}", failure);
-            told = failure;
+            lastWarning = failure;
         }
     }
 
@@ -147,7 +154,7 @@ public final class KafkaReader implements AutoCloseable {
     private void assign(Consumer<byte[], byte[]> open, List<ConnectorFacts> connectors) {
         Map<TopicPartition, List<String>> wanted = new HashMap<>();
         Set<TopicPartition> ofHeartbeats = new HashSet<>();
-        Map<String, List<PartitionInfo>> topics = open.listTopics(TIMEOUT);
+        Map<String, List<PartitionInfo>> topics = open.listTopics(timeout);
         for (ConnectorFacts connector : connectors) {
             String heartbeat = heartbeatTopic(connector.config());
             boolean counted =
@@ -167,14 +174,14 @@ public final class KafkaReader implements AutoCloseable {
                 }
             }
         }
-        Set<TopicPartition> fresh = new HashSet<>(wanted.keySet());
-        fresh.removeAll(connectorsOf.keySet());
+        Set<TopicPartition> added = new HashSet<>(wanted.keySet());
+        added.removeAll(connectorsOf.keySet());
         if (wanted.equals(connectorsOf)) {
             first &= connectors.isEmpty();
             return;
         }
         open.assign(wanted.keySet());
-        place(open, fresh, ofHeartbeats);
+        seekNewPartitions(open, added, ofHeartbeats);
         first = false;
         connectorsOf.clear();
         connectorsOf.putAll(wanted);
@@ -186,14 +193,15 @@ public final class KafkaReader implements AutoCloseable {
      * Heartbeats start just before the end. Dead letters start ten minutes back, to cover a restart; a topic that appears later
      * starts at its beginning, or where it was left.
      */
-    private void place(Consumer<byte[], byte[]> open, Set<TopicPartition> fresh, Set<TopicPartition> ofHeartbeats) {
-        Map<TopicPartition, Long> ends = open.endOffsets(fresh, TIMEOUT);
-        Map<TopicPartition, Long> begins = open.beginningOffsets(fresh, TIMEOUT);
+    private void seekNewPartitions(
+            Consumer<byte[], byte[]> open, Set<TopicPartition> added, Set<TopicPartition> ofHeartbeats) {
+        Map<TopicPartition, Long> ends = open.endOffsets(added, timeout);
+        Map<TopicPartition, Long> begins = open.beginningOffsets(added, timeout);
         long recently = System.currentTimeMillis() - KafkaFacts.RECENTLY.toMillis();
         Map<TopicPartition, OffsetAndTimestamp> recent = open.offsetsForTimes(
-                fresh.stream().collect(Collectors.toMap(Function.identity(), one -> recently)), TIMEOUT);
+                added.stream().collect(Collectors.toMap(Function.identity(), one -> recently)), timeout);
         long back = 20;
-        for (TopicPartition one : fresh) {
+        for (TopicPartition one : added) {
             long end = ends.getOrDefault(one, 0L);
             long begin = begins.getOrDefault(one, 0L);
             long from = next.getOrDefault(one, -1L);

@@ -21,13 +21,15 @@ public final class KafkaSettings {
     private static final int SAMPLES_BETWEEN_READS = 60;
 
     private final Map<String, String> client;
+    private final ConnectReader connect;
     private final ExecutorService threads;
     private volatile Optional<KafkaCluster> latest = Optional.empty();
     private @Nullable Future<?> reading;
     private List<Pipeline> pipelines = List.of();
     private int samples;
 
-    public KafkaSettings(Map<String, String> client, ExecutorService threads) {
+    public KafkaSettings(Map<String, String> client, ConnectReader connect, ExecutorService threads) {
+        this.connect = connect;
         this.client = client;
         this.threads = threads;
     }
@@ -42,6 +44,10 @@ public final class KafkaSettings {
         }
     }
 
+    public synchronized boolean isReading() {
+        return reading != null && !reading.isDone();
+    }
+
     /** The last successful read. */
     public Optional<KafkaCluster> latest() {
         return latest;
@@ -49,7 +55,11 @@ public final class KafkaSettings {
 
     private void read(List<Pipeline> current) {
         try {
-            latest = Optional.of(KafkaClusterReader.read(client, current));
+            latest = Optional.of(KafkaClusterReader.read(client, current)
+                    .withWorkers(() -> current.stream()
+                            .findFirst()
+                            .flatMap(connect::usesExactlyOnce)
+                            .or(() -> latest.flatMap(KafkaCluster::exactlyOnceWorkers))));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (KafkaException e) {

@@ -11,20 +11,20 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Spares requests for one connector's offset, each of which makes an exactly-once worker read the whole offsets topic.
+ * Caches one connector's offset, because each request makes an exactly-once worker read the whole offsets topic.
  *
- * <p>While one walsender serves a running connector, no gap can open: PostgreSQL lets nobody else move the slot, Connect lets nobody
+ * <p>While one walsender serves a running connector, no gap can open: no other session can move the slot, Connect refuses to
  * alter the offset, and the connector confirms only what it has stored. The slot's position then stands in for the offset. Any change
  * of walsender, state or configuration requires a new request. Not thread-safe.
  */
 final class OffsetCache {
 
     private static final long STREAMING_NANOS = Duration.ofMinutes(5).toNanos();
-    private static final long STANDSTILL_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long STALL_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long SLOW_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long LONGEST_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
 
-    /** Otherwise, the pause after a request is this multiple of its duration. */
+    /** Unless the slot is advancing, the pause after a request is this multiple of its duration. */
     private static final int PAUSE_FACTOR = 10;
 
     /** What was known when the offset was requested. The connector's own {@code offset} is not used. */
@@ -39,7 +39,7 @@ final class OffsetCache {
         }
     }
 
-    private record Answer(Context context, Optional<StoredOffset> offset, long nanos, long tookNanos) {
+    private record Response(Context context, Optional<StoredOffset> offset, long nanos, long tookNanos) {
 
         boolean coversSlot() {
             return offset.flatMap(StoredOffset::farthest).isPresent()
@@ -47,23 +47,23 @@ final class OffsetCache {
         }
     }
 
-    private @Nullable Answer last;
+    private @Nullable Response last;
     private boolean slotFollowsOffset;
     private long costNanos;
     private Optional<Lsn> confirmed = Optional.empty();
     private long movedNanos;
 
     void put(long nanos, Context context, Optional<StoredOffset> offset, long tookNanos) {
-        Answer answer = new Answer(context, offset, nanos, tookNanos);
-        // One answer is not enough: the walsender may serve another client that has not moved the slot yet.
+        Response response = new Response(context, offset, nanos, tookNanos);
+        // One response is not enough: the walsender may serve another client that has not moved the slot yet.
         slotFollowsOffset = last != null
                 && context.hasSameReader(last.context)
-                && answer.coversSlot()
+                && response.coversSlot()
                 && !context.slot.equals(last.context.slot)
                 && !offset.equals(last.offset);
-        // A single slow answer may have waited for Kafka to come back.
+        // A single slow response may be due to a Kafka outage.
         costNanos = last == null ? 0 : Math.min(tookNanos, last.tookNanos);
-        last = answer;
+        last = response;
     }
 
     /** The offset, or a lower bound that is as good for finding gaps; empty if it has to be requested. */
@@ -85,7 +85,7 @@ final class OffsetCache {
     }
 
     private long lifetime(long nanos, Context now) {
-        if (slotFollowsOffset && now.isStreaming() && nanos - movedNanos < STANDSTILL_NANOS) {
+        if (slotFollowsOffset && now.isStreaming() && nanos - movedNanos < STALL_NANOS) {
             return STREAMING_NANOS;
         }
         // A stopped connector's offset can be altered without any other sign, so only slow requests are spaced out.

@@ -33,17 +33,17 @@ final class OffsetRequests {
     private record Request(OffsetCache.Context context, CompletableFuture<Response> response) {}
 
     private final Function<ConnectorFacts, Reading<Optional<StoredOffset>>> connect;
-    private final Duration bound;
-    private final Reading<Optional<StoredOffset>> late;
+    private final Duration timeout;
+    private final Reading<Optional<StoredOffset>> timedOut;
     private final Map<String, OffsetCache> caches = new HashMap<>();
     private final Map<String, Long> turns = new HashMap<>();
     private long turn;
     private @Nullable Request running;
 
-    OffsetRequests(URI url, Duration bound, Function<ConnectorFacts, Reading<Optional<StoredOffset>>> connect) {
+    OffsetRequests(URI url, Duration timeout, Function<ConnectorFacts, Reading<Optional<StoredOffset>>> connect) {
         this.connect = connect;
-        this.bound = bound;
-        this.late = Reading.unknown("Kafka Connect at " + url + " does not answer offset requests in time");
+        this.timeout = timeout;
+        this.timedOut = Reading.unknown("Kafka Connect at " + url + " does not answer offset requests in time");
     }
 
     /** By connector name. The cache is used only for connectors that have an entry in {@code slots}. */
@@ -70,7 +70,7 @@ final class OffsetRequests {
     private Reading<Optional<StoredOffset>> request(long begin, OffsetCache.Context context) {
         long start = System.nanoTime();
         if (running != null || start - begin > PER_SAMPLE.toNanos()) {
-            return late;
+            return timedOut;
         }
         turns.put(context.connector().name(), ++turn);
         running = new Request(
@@ -81,13 +81,13 @@ final class OffsetRequests {
                             thread.setDaemon(true);
                             thread.start();
                         }));
-        return collect(bound);
+        return collect(timeout);
     }
 
     private Reading<Optional<StoredOffset>> collect(Duration wait) {
         Request request = running;
         if (request == null) {
-            return late;
+            return timedOut;
         }
         try {
             Response response = request.response.get(wait.toNanos(), TimeUnit.NANOSECONDS);
@@ -102,9 +102,9 @@ final class OffsetRequests {
             throw new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return late;
+            return timedOut;
         } catch (TimeoutException e) {
-            return late;
+            return timedOut;
         }
     }
 

@@ -52,6 +52,7 @@ public final class PostgresReader implements AutoCloseable {
     public Reading<ServerFacts> read() {
         Reading<ServerFacts> facts = connection.attempt(open -> {
             List<TableName> tables = target.slots().stream()
+                    .filter(slot -> !publications.isTableFree(slot))
                     .flatMap(slot -> publications.tables(slot).stream())
                     .toList();
             if (samples++ % TABLE_SIZES_EVERY == 0 || !tables.equals(measured)) {
@@ -124,8 +125,12 @@ public final class PostgresReader implements AutoCloseable {
     /** A table that cannot be read, such as a locked one, keeps its last values. */
     private void readOutboxes(Connection open) {
         for (ExpectedSlot slot : target.slots()) {
+            if (publications.isTableFree(slot)) {
+                outboxes.remove(slot.slot());
+                continue;
+            }
             try {
-                outboxes.put(slot.slot(), new TableReading(open).read(publications.tables(slot)));
+                outboxes.put(slot.slot(), new TableReading(open, slot.slot()).read(publications.tables(slot)));
             } catch (SQLException e) {
                 if (!outboxes.containsKey(slot.slot())) {
                     LOG.warn(

@@ -21,6 +21,8 @@ final class Publications {
     private final Map<ExpectedSlot, Pipeline> pipelines = new HashMap<>();
     private final Map<ExpectedSlot, List<TableId>> tables = new HashMap<>();
 
+    private final Map<ExpectedSlot, Boolean> tableFree = new HashMap<>();
+
     Publications(List<ExpectedSlot> slots) {
         slots.forEach(slot -> pipelines.put(slot, slot.assumedPipeline()));
     }
@@ -37,12 +39,18 @@ final class Publications {
         pipelines.put(slot, pipeline);
         CatalogReader reader = new CatalogReader(connection);
         Catalog catalog = reader.read(pipeline, slot.tableId());
-        if (isAnotherPipelinesDefault(slot.tableId(), pipeline, catalog) || isTableFree(pipeline, catalog)) {
+        if (isAnotherPipelinesDefault(connection, slot, pipeline, catalog) || isTableFree(pipeline, catalog)) {
             catalog = reader.read(pipeline);
         }
         PublicationFacts found = new PublicationFacts(pipeline, catalog, slot.accepted());
         tables.put(slot, found.tables(slot));
+        tableFree.put(slot, pipeline.routesMessages() && catalog.tables().isEmpty());
         return found;
+    }
+
+    /** Whether all of a slot's events are logical messages, as last read. */
+    boolean isTableFree(ExpectedSlot slot) {
+        return tableFree.getOrDefault(slot, false);
     }
 
     private static boolean isTableFree(Pipeline pipeline, Catalog catalog) {
@@ -51,12 +59,21 @@ final class Publications {
                 && catalog.tables().stream().noneMatch(CatalogTable::published);
     }
 
-    /** Whether connector and publication agree on other tables than the default one. */
-    private static boolean isAnotherPipelinesDefault(TableId expected, Pipeline pipeline, Catalog catalog) {
+    /** Whether the connector routes other tables instead of the default one. In a shared publication, the slot registry decides. */
+    private static boolean isAnotherPipelinesDefault(
+            Connection connection, ExpectedSlot slot, Pipeline pipeline, Catalog catalog) throws SQLException {
+        TableId expected = slot.tableId();
+        List<TableId> published = catalog.tables().stream()
+                .filter(CatalogTable::published)
+                .map(CatalogTable::id)
+                .toList();
         return expected.equals(TableId.parse("outbox"))
                 && !pipeline.isOutbox(expected)
-                && catalog.tables().stream().anyMatch(CatalogTable::published)
-                && catalog.tables().stream().anyMatch(table -> table.id().equals(expected) && !table.published());
+                && catalog.tables().stream().anyMatch(table -> table.id().equals(expected))
+                && !published.stream().allMatch(expected::equals)
+                && (!published.contains(expected)
+                        || SlotRegistrations.read(connection, expected, slot.slot())
+                                .isEmpty());
     }
 
     /** A slot's outboxes as last read; never empty. */

@@ -46,9 +46,9 @@ final class ReconnectingSession implements AutoCloseable {
             return Reading.unknown(lastFailure);
         }
         try {
-            T answer = ask(query);
+            T result = execute(query);
             failures = 0;
-            return Reading.known(answer);
+            return Reading.known(result);
         } catch (SQLException e) {
             lastFailure =
                     ConnectionFailure.why(e) + (e.getSQLState() == null ? "" : " (SQLSTATE " + e.getSQLState() + ")");
@@ -74,7 +74,7 @@ final class ReconnectingSession implements AutoCloseable {
     }
 
     /** Retries once, because the slot views fail if a slot is dropped during the query. */
-    private <T> T ask(Query<T> query) throws SQLException {
+    private <T> T execute(Query<T> query) throws SQLException {
         try {
             return session().read(query);
         } catch (SQLException e) {

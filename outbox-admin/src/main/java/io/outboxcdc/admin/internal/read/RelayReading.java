@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What waits for the polling relay, where {@code sql/65_polling.sql} was applied. */
+/** Reads the polling relay's backlog, where {@code sql/65_polling.sql} was applied. */
 final class RelayReading {
 
     private final Connection connection;
@@ -24,7 +24,7 @@ final class RelayReading {
     }
 
     /**
-     * The relay that is furthest behind; empty without relay tables. A failure affects only this answer.
+     * The relay that is furthest behind; empty without relay tables. A failure affects only this reading.
      *
      * @param own the outboxes of the monitored slots; another service's relay need not be readable
      */

@@ -83,7 +83,7 @@ final class ServerReading {
                     Lsn.parse(row.getString("checkpoint")),
                     settings,
                     wal,
-                    ours(rows),
+                    logicalSlots(rows),
                     holders(rows, head, wal, settings.walSegmentBytes()),
                     writers,
                     standbys(row.getString("standby_slots"), rows),
@@ -118,7 +118,7 @@ final class ServerReading {
     }
 
     /** The logical slots of this database. */
-    private Map<String, SlotFacts> ours(List<SlotFacts> rows) throws SQLException {
+    private Map<String, SlotFacts> logicalSlots(List<SlotFacts> rows) throws SQLException {
         String database = connection.getCatalog();
         Map<String, SlotFacts> slots = new HashMap<>();
         for (SlotFacts row : rows) {

@@ -5,14 +5,14 @@ import io.outboxcdc.admin.internal.read.Capabilities.Source;
 import io.outboxcdc.sql.TableName;
 
 /**
- * The statements, for PostgreSQL 14 to 18. A role with {@code pg_monitor} may run all of them; none takes a lock that a
+ * The monitor's SQL, for PostgreSQL 14 to 18. A role with {@code pg_monitor} may run all of them; none takes a lock that a
  * writer could wait for.
  */
 final class ServerSql {
 
     static final int MIN_VERSION = 14;
 
-    /** The ends of the WAL; on a standby what has been replayed. */
+    /** The written and flushed ends of the WAL. On a standby, both are the replay position. */
     private static final String HEADS = """
             SELECT pg_is_in_recovery() AS in_recovery,
                 CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS head,
@@ -21,15 +21,15 @@ final class ServerSql {
 
     static final String HEAD = "SELECT h.head::text FROM (" + HEADS + ") h";
 
-    /** A commit must not wait for a standby, which may be the very fault. */
+    /** A commit must not wait for a standby, because an unavailable standby may be the fault being recorded. */
     static final String BEGIN_TO_WRITE = "SET TRANSACTION READ WRITE; SET LOCAL synchronous_commit = local";
 
     static final String KEEP_EVENTS = "SELECT %s(?::name, ?::pg_lsn, ?::pg_lsn)";
 
     /**
-     * Where and when a timeline began; no row when that is not known any more. The file that says it exactly needs more than
-     * pg_monitor. Until the first checkpoint the control file has the end of the timeline's first record, and then the
-     * beginning of the last checkpoint.
+     * The position and time at which a timeline began; no row if they are no longer known. The timeline history file has the exact
+     * position, but pg_monitor may not read it. The control file gives an upper bound: the end of the timeline's first record until the
+     * first checkpoint, and then the start of the latest checkpoint.
      */
     static final String PROMOTION = """
             SELECT p.position::text, extract(epoch FROM clock_timestamp() - p.time) AS seconds_ago
@@ -108,7 +108,7 @@ final class ServerSql {
             WHERE s.relname LIKE '%_shard' ORDER BY readable DESC, 1, 2
             """;
 
-    /** In a transaction: its commit writes the message to disk, from where the slot reads it at once. */
+    /** Transactional, because the commit flushes the message, and the walsender reads only flushed WAL. */
     static final String HEARTBEAT = "SELECT pg_logical_emit_message(true, 'heartbeat', '')";
 
     /** On a standby, the slots that would survive a promotion. */

@@ -19,7 +19,7 @@ public record SlotPosition(Optional<Integer> reader, Optional<Lsn> confirmed) {
         return new SlotPosition(slot.walsender().map(SlotFacts.Walsender::pid), slot.confirmed());
     }
 
-    /** Of a slot and its copy on a standby, the one that a stored offset has to cover. */
+    /** The later of the positions of a slot and its copy on a standby. The stored offset must have reached it. */
     public SlotPosition farther(SlotPosition other) {
         int order = confirmed.orElse(new Lsn(0)).compareTo(other.confirmed.orElse(new Lsn(0)));
         return order > 0 || (order == 0 && reader.isPresent()) ? this : other;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/** The rows of the slot statement as values. */
+/** Maps the rows of {@link ServerSql#slots}. */
 final class SlotRows {
 
     private SlotRows() {}

@@ -19,15 +19,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/** How large an outbox is. */
+/** Reads the size, partitions and findings of a slot's outboxes. */
 final class TableReading {
 
-    /** As {@code sql/25_upkeep.sql} sets it. */
+    /** The default in {@code sql/25_upkeep.sql}. */
     private static final double MAKE_AHEAD_SECONDS = 7 * 86_400;
 
     private final Connection connection;
+    private final String slot;
 
-    TableReading(Connection connection) {
+    TableReading(Connection connection, String slot) {
+        this.slot = slot;
         this.connection = connection;
     }
 
@@ -47,7 +49,8 @@ final class TableReading {
                 first.makeAheadSeconds(),
                 all.stream()
                         .flatMap(facts -> facts.inserts().stream())
-                        .reduce((one, other) -> new InsertCount(one.rows() + other.rows(), other.millis())));
+                        .reduce((one, other) -> new InsertCount(one.rows() + other.rows(), other.millis())),
+                all.stream().flatMap(facts -> facts.findings().stream()).toList());
     }
 
     private OutboxFacts read(TableName name) throws SQLException {
@@ -78,7 +81,8 @@ final class TableReading {
                 partitions,
                 ahead,
                 ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(name),
-                Optional.of(new InsertCount(inserted, System.currentTimeMillis())));
+                Optional.of(new InsertCount(inserted, System.currentTimeMillis())),
+                TableFindings.read(connection, new TableId(name.schema(), name.table()), slot));
     }
 
     private OptionalDouble ahead(String table) throws SQLException {

@@ -137,7 +137,7 @@ public final class UnresolvedCounts implements AutoCloseable {
     }
 
     private void read(Map<String, PublicationFacts> bySlot) {
-        // First, so that no count of parked messages lets the verdict be healthy before this one is known.
+        // Before the parked messages: once those are counted, the verdict can become healthy.
         countHeld(bySlot);
         Reading<ParkedMessages> messages = connection.attempt(ParkedMessages::read);
         messages.value().ifPresent(found -> {
@@ -178,7 +178,7 @@ public final class UnresolvedCounts implements AutoCloseable {
         }
     }
 
-    /** The first shard stands for all, as with dead letters. */
+    /** The total of all shards is reported under the first one, as with dead letters. */
     private void countHeld(Map<String, PublicationFacts> bySlot) {
         if (database.slots().isEmpty()) {
             putHeld(
@@ -236,7 +236,7 @@ public final class UnresolvedCounts implements AutoCloseable {
             Map<String, Long> byReason = readers.computeIfAbsent(slot.slot(), first -> new DeadLetterReader(scanner))
                     .unresolved(open, facts.tables(slot), topics);
             TransformChain chain = facts.pipeline().chain();
-            // Topics are listed only if that could remove a doubt.
+            // Lists the topics only if the name of the dead-letter topic is uncertain.
             Optional<String> doubt =
                     chain.deadLetterDoubt(Set.of()).flatMap(any -> chain.deadLetterDoubt(scanner.topics()));
             if (byReason.isEmpty() && doubt.isPresent()) {

@@ -1,6 +1,8 @@
 package io.outboxcdc.admin.internal.sample;
 
+import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.read.SlotPosition;
@@ -8,6 +10,7 @@ import io.outboxcdc.admin.internal.sample.Snapshot.ClusterStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.admin.internal.sample.Sources.ClusterReading;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.DeliveryLag;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.admin.internal.state.Forecast;
@@ -20,6 +23,7 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.SlotFacts;
 import io.outboxcdc.admin.internal.state.SlotMemory;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StateDecision;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.Thresholds;
@@ -38,7 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Takes one sample after another. Not thread-safe. */
+/** Samples the databases, Connect and Kafka, and keeps the history that evaluation needs. Not thread-safe. */
 public final class Sampler {
 
     private final Clock clock;
@@ -89,7 +93,7 @@ public final class Sampler {
         saved.topics().ifPresent(sources::restoreTopics);
     }
 
-    /** Held and unconfirmed bytes over time. */
+    /** Retained and unconfirmed WAL over time. */
     public record History(TimeSeries retained, TimeSeries unconfirmed) {}
 
     /** The history of each slot, by {@link ExpectedSlot#key()}. */
@@ -105,7 +109,8 @@ public final class Sampler {
         Map<String, Reading<ServerFacts>> facts = sources.readDatabases();
         Map<String, ClusterReading> clusters = sources.readClusters(positions(facts));
         Map<String, Optional<Lsn>> heads = sources.readHeads();
-        clusters.forEach((name, cluster) -> cluster.connectors().value().ifPresent(told -> connectors.put(name, told)));
+        clusters.forEach(
+                (name, cluster) -> cluster.connectors().value().ifPresent(reported -> connectors.put(name, reported)));
         facts.replaceAll((name, reading) -> reading.map(server -> server.with(publications(name, server))));
         Instant now = clock.instant();
 
@@ -132,7 +137,13 @@ public final class Sampler {
         for (SlotTrack track : slots.values()) {
             ExpectedSlot slot = track.expected();
             Optional<ConnectorFacts> connector = slot.connector().flatMap(this::lastKnown);
-            if (!slot.database().equals(database) || connector.isEmpty()) {
+            if (!slot.database().equals(database)) {
+                continue;
+            }
+            if (connector.isEmpty()) {
+                if (hasUnconfirmedNames(slot, server)) {
+                    publications.remove(slot.slot());
+                }
                 continue;
             }
             // An unreadable publication is unknown, not broken.
@@ -145,12 +156,26 @@ public final class Sampler {
         return publications;
     }
 
+    /** Until Connect has answered, a publication or table that does not exist may only be a wrong default. */
+    private boolean hasUnconfirmedNames(ExpectedSlot slot, ServerFacts server) {
+        PublicationFacts found = server.publications().get(slot.slot());
+        SlotRegistration registered = server.registered().get(slot.slot());
+        return slot.connector()
+                        .filter(reference -> !connectors.containsKey(reference.cluster()))
+                        .isPresent()
+                && slot.declared().isEmpty()
+                && server.slots().containsKey(slot.slot())
+                && found != null
+                && (found.oid().isEmpty() || found.catalog().tables().isEmpty())
+                && (registered == null || !registered.publication().equals(found.name()));
+    }
+
     private Optional<ConnectorFacts> lastKnown(ConnectorRef reference) {
         return Optional.ofNullable(
                 connectors.getOrDefault(reference.cluster(), Map.of()).get(reference.name()));
     }
 
-    /** By cluster and connector. */
+    /** The slots' positions, by cluster and connector name. */
     private Map<String, Map<String, SlotPosition>> positions(Map<String, Reading<ServerFacts>> facts) {
         Map<String, Map<String, SlotPosition>> positions = new HashMap<>();
         for (SlotTrack track : slots.values()) {
@@ -194,7 +219,7 @@ public final class Sampler {
         TimeLag lag = found.flatMap(SlotFacts::confirmed)
                 .map(confirmed -> TimeLag.of(server.heads(), confirmed, now.toEpochMilli()))
                 .orElse(new TimeLag(0, false));
-        return new Observation(
+        Observation sample = new Observation(
                 now,
                 expected,
                 reading,
@@ -204,7 +229,13 @@ public final class Sampler {
                 server.change(),
                 reading.value().isPresent() && slot.isBeingDecoded(now, found),
                 lag,
-                memory);
+                memory,
+                slot.cadence(expected.connector().flatMap(this::lastKnown), offset));
+        TimeLag sent = found.flatMap(SlotFacts::walsender)
+                .flatMap(SlotFacts.Walsender::sent)
+                .map(position -> TimeLag.of(server.heads(), position, now.toEpochMilli()))
+                .orElse(lag);
+        return sample.withLag(DeliveryLag.of(sample, lag, sent));
     }
 
     private static Reading<Optional<ConnectorFacts>> connector(
@@ -241,7 +272,20 @@ public final class Sampler {
         return all;
     }
 
-    private Facts surroundings(ConnectorRef connector) {
+    /** The findings about a slot's connector, brokers and tables. */
+    public List<Finding> findings(Observation sample) {
+        ExpectedSlot slot = sample.expected();
+        List<Finding> findings = new ArrayList<>();
+        slot.connector()
+                .ifPresent(connector -> lastKnown(connector)
+                        .ifPresent(
+                                found -> findings.addAll(Checks.run(found.pipelineOf(slot), clusterFacts(connector)))));
+        sample.server().value().ifPresent(server -> findings.addAll(server.tableFindings(slot.slot())));
+        sample.divergence().ifPresent(findings::add);
+        return findings;
+    }
+
+    private Facts clusterFacts(ConnectorRef connector) {
         List<Facts.Connector> all = connectors.getOrDefault(connector.cluster(), Map.of()).values().stream()
                 .map(ConnectorFacts::forChecks)
                 .toList();
@@ -252,7 +296,7 @@ public final class Sampler {
         Map<String, Facts> facts = new HashMap<>();
         for (Observation sample : samples) {
             ExpectedSlot slot = sample.expected();
-            slot.connector().ifPresent(connector -> facts.put(slot.slot(), surroundings(connector)));
+            slot.connector().ifPresent(connector -> facts.put(slot.slot(), clusterFacts(connector)));
         }
         List<String> findings = new ArrayList<>(Preflight.of(server, facts));
         samples.forEach(sample -> Preflight.ofWatch(sample).ifPresent(findings::add));

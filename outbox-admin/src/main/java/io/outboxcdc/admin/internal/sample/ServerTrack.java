@@ -10,7 +10,9 @@ import io.outboxcdc.admin.internal.state.TimeSeries.Point;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
@@ -25,6 +27,7 @@ final class ServerTrack {
     private final long intervalMillis;
     private final TimeSeries heads = new TimeSeries(KEPT_MILLIS);
     private final TimeSeries held = new TimeSeries(KEPT_MILLIS);
+    private final Map<String, Duration> releaseIntervals = new HashMap<>();
     private Optional<String> identifier = Optional.empty();
     private Optional<Instant> expectedSeen = Optional.empty();
     private Optional<Integer> timeline = Optional.empty();
@@ -66,13 +69,13 @@ final class ServerTrack {
         }
         ServerFacts facts = reading.value().get();
         Optional<String> found = Optional.of(facts.systemIdentifier());
-        boolean another = !lastKnown
+        boolean otherServer = !lastKnown
                 .map(ServerFacts::systemIdentifier)
                 .or(() -> identifier)
                 .equals(found);
         lastKnown = Optional.of(facts);
-        follow(facts, another);
-        if (!another && promotion.isEmpty()) {
+        trackTimeline(facts, otherServer);
+        if (!otherServer && promotion.isEmpty()) {
             promotion = restored(now, facts);
         }
         started = Optional.of(facts.started());
@@ -84,7 +87,7 @@ final class ServerTrack {
             expectedSeen = Optional.of(now);
         }
         // Earlier positions do not apply to another or a restored server.
-        if (another
+        if (otherServer
                 || heads.latest()
                         .map(last -> last.value() > facts.flushed().position())
                         .orElse(false)) {
@@ -104,11 +107,11 @@ final class ServerTrack {
     }
 
     /** Neither a standby nor a former primary on an older timeline indicates a promotion. */
-    private void follow(ServerFacts facts, boolean another) {
+    private void trackTimeline(ServerFacts facts, boolean otherServer) {
         if (facts.inRecovery()) {
             return;
         }
-        if (another) {
+        if (otherServer) {
             timeline = Optional.of(facts.timeline());
         } else if (timeline.map(last -> facts.timeline() > last).orElse(true)) {
             promotion = timeline.flatMap(last -> facts.promotion());
@@ -135,7 +138,7 @@ final class ServerTrack {
     Optional<String> change() {
         Optional<String> wanted = target.systemIdentifier().or(() -> identifier);
         Optional<String> found = lastKnown.map(ServerFacts::systemIdentifier);
-        // The identifier is empty text where the server refuses to tell it.
+        // The identifier is empty text if the server does not allow reading it.
         if (wanted.orElse("").isEmpty() || found.orElse("").isEmpty() || wanted.equals(found)) {
             return Optional.empty();
         }
@@ -151,7 +154,16 @@ final class ServerTrack {
         return lastKnown;
     }
 
+    /** Records how often a slot releases WAL; zero if it does so continuously, or is not healthy. */
+    void expectRelease(String slot, Duration interval) {
+        releaseIntervals.put(slot, interval);
+    }
+
     OptionalDouble growth() {
-        return Growth.bytesPerSecond(held, intervalMillis);
+        Duration ofLargestHolder = lastKnown
+                .flatMap(server -> server.holders().stream().findFirst())
+                .map(holder -> releaseIntervals.get(holder.name()))
+                .orElse(Duration.ZERO);
+        return Growth.bytesPerSecond(held, intervalMillis, ofLargestHolder);
     }
 }

@@ -1,6 +1,8 @@
 package io.outboxcdc.admin.internal.sample;
 
 import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.admin.internal.state.Cadence;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Forecast;
 import io.outboxcdc.admin.internal.state.Gap;
@@ -18,6 +20,7 @@ import io.outboxcdc.admin.internal.state.StateFinding;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.TimeSeries;
 import io.outboxcdc.admin.internal.state.TimeSeries.Point;
+import io.outboxcdc.admin.internal.state.WorkerSettings;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +31,7 @@ import java.util.Optional;
 final class SlotTrack {
 
     private static final Duration RECENTLY = Duration.ofMinutes(10);
-    /** Too short for a connector to start, confirm and stop unnoticed. */
+    /** In a longer gap between samples, a connector could start, advance the slot and stop unnoticed. */
     private static final Duration MAX_SAMPLE_GAP = Duration.ofSeconds(30);
 
     private static final double MILLIS = 1000;
@@ -45,31 +48,38 @@ final class SlotTrack {
     private Instant since = Instant.EPOCH;
     private Measures measures = Measures.NONE;
     private Optional<Lsn> sent = Optional.empty();
+    private WorkerSettings worker = WorkerSettings.UNKNOWN;
     /** As last seen: Connect may not answer in the sample that shows a promotion. */
     private boolean taskChecksContinuity;
+
+    /** The publication whose OID the memory tracks: the first that was found. */
+    private String publication;
 
     SlotTrack(ExpectedSlot expected, StateDecision decision, Duration interval) {
         this.expected = expected;
         this.decision = decision;
+        this.publication = expected.publication();
         this.intervalMillis = interval.toMillis();
     }
 
-    /** What goes into the state file. */
+    /** Part of the state file. Older files lack {@code publication}. */
     record Saved(
             Optional<SlotMemory> memory,
             SlotState state,
             Instant since,
             List<Point> retained,
-            List<Point> unconfirmed) {}
+            List<Point> unconfirmed,
+            Optional<String> publication) {}
 
     Saved save() {
-        return new Saved(memory, state, since, retained.points(), unconfirmed.points());
+        return new Saved(memory, state, since, retained.points(), unconfirmed.points(), Optional.of(publication));
     }
 
     void restore(Saved saved) {
         memory = saved.memory();
         state = saved.state();
         since = saved.since();
+        publication = saved.publication().orElse(publication);
         saved.retained().forEach(point -> retained.add(point.millis(), point.value()));
         saved.unconfirmed().forEach(point -> unconfirmed.add(point.millis(), point.value()));
     }
@@ -86,7 +96,7 @@ final class SlotTrack {
         return unconfirmed;
     }
 
-    /** Precedes the first sample after a promotion. Later offsets do not count: the connector may have reconnected first. */
+    /** Call before adding the first sample after a promotion. Later offsets do not count: the connector may have reconnected first. */
     void promoted(Instant now, Promotion promotion) {
         if (taskChecksContinuity) {
             return;
@@ -99,17 +109,21 @@ final class SlotTrack {
         memory = memory.map(last -> last.promoted(now, promotion, stored));
     }
 
-    /** The memory with a sample added, for the sample's own observation. */
+    /** Adds a sample to the slot's memory, and returns the result. */
     SlotMemory remember(
             Instant now, Optional<ServerFacts> server, Optional<SlotFacts> slot, Optional<StoredOffset> offset) {
         offset.flatMap(StoredOffset::farthest)
                 .ifPresent(position -> offsets.add(now.toEpochMilli(), position.position()));
         SlotMemory last = memory.orElseGet(() -> SlotMemory.begin(now));
-        boolean lately = unconfirmed
+        boolean sampledRecently = unconfirmed
                 .latest()
                 .filter(point -> now.toEpochMilli() - point.millis() <= MAX_SAMPLE_GAP.toMillis())
                 .isPresent();
-        SlotMemory before = lately ? last : last.unseen();
+        SlotMemory before = sampledRecently ? last : last.unseen();
+        if (before.publication().isEmpty()) {
+            server.map(facts -> facts.publications().get(expected.slot()))
+                    .ifPresent(found -> publication = found.name());
+        }
         SlotMemory after = server.map(facts -> before.after(
                         now,
                         facts,
@@ -117,10 +131,17 @@ final class SlotTrack {
                         offset,
                         // Switching to another publication is not a recreation.
                         Optional.ofNullable(facts.publications().get(expected.slot()))
-                                .filter(found -> found.name().equals(expected.publication()))))
+                                .filter(found -> found.name().equals(publication))))
                 .orElse(before);
         memory = Optional.of(after);
         return after;
+    }
+
+    /** Uses the last known worker settings while the offset cannot be read. */
+    Cadence cadence(Optional<ConnectorFacts> connector, Optional<StoredOffset> offset) {
+        worker = offset.map(StoredOffset::worker).orElse(worker);
+        return Cadence.of(
+                connector.map(found -> found.pipelineOf(expected)).orElseGet(expected::assumedPipeline), worker);
     }
 
     boolean isBeingDecoded(Instant now, Optional<SlotFacts> slot) {
@@ -149,15 +170,19 @@ final class SlotTrack {
     private Measures measure(Observation sample, ServerFacts facts, ServerTrack server) {
         long millis = sample.now().toEpochMilli();
         Optional<SlotFacts> slot = sample.slot();
-        long held = slot.map(found -> found.retainedBytes(facts.head())).orElse(0L);
-        long behind = slot.map(found -> found.unconfirmedBytes(facts.flushed())).orElse(0L);
-        retained.add(millis, held);
-        unconfirmed.add(millis, behind);
-        var growth = Growth.bytesPerSecond(retained, intervalMillis);
+        long retainedBytes =
+                slot.map(found -> found.retainedBytes(facts.head())).orElse(0L);
+        long unconfirmedBytes =
+                slot.map(found -> found.unconfirmedBytes(facts.flushed())).orElse(0L);
+        retained.add(millis, retainedBytes);
+        unconfirmed.add(millis, unconfirmedBytes);
+        Duration releaseInterval = state == SlotState.OK ? sample.cadence().confirmationInterval() : Duration.ZERO;
+        server.expectRelease(expected.slot(), releaseInterval);
+        var growth = Growth.bytesPerSecond(retained, intervalMillis, releaseInterval);
         return new Measures(
                 slot,
-                held,
-                behind,
+                retainedBytes,
+                unconfirmedBytes,
                 slot.map(SlotFacts::heldBeforeConfirmBytes).orElse(0L),
                 sample.lag(),
                 Gap.unattended(sample).map(Gap::bytes).orElse(0L),

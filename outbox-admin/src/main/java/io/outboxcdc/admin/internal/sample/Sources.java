@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.sample;
 
+import io.outboxcdc.admin.connect.Poll;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
@@ -22,6 +23,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,13 +56,17 @@ public final class Sources implements AutoCloseable {
     });
 
     public Sources(List<DatabaseTarget> databases, List<ConnectTarget> clusters) {
+        this(databases, clusters, ConnectReader.TIMEOUT);
+    }
+
+    public Sources(List<DatabaseTarget> databases, List<ConnectTarget> clusters, Duration connectTimeout) {
         databases.forEach(target -> this.databases.put(target.name(), new PostgresReader(target)));
         for (ConnectTarget target : clusters) {
             targets.put(target.name(), target);
-            this.clusters.put(target.name(), new ConnectReader(target));
+            this.clusters.put(target.name(), new ConnectReader(target, connectTimeout));
             if (!target.kafka().isEmpty()) {
                 kafkas.put(target.name(), new KafkaReader(target.kafka()));
-                kafkaSettings.put(target.name(), new KafkaSettings(target.kafka(), threads));
+                kafkaSettings.put(target.name(), new KafkaSettings(target.kafka(), cluster(target.name()), threads));
             }
             if (!target.groups().isEmpty()) {
                 groups.put(target.name(), new GroupReader(target.kafka(), target.groups()));
@@ -116,7 +122,7 @@ public final class Sources implements AutoCloseable {
         }
     }
 
-    /** One cluster must not fail the sample of the databases. */
+    /** Catches unexpected errors, so that the databases are still sampled. */
     private ClusterReading readCluster(ConnectTarget target, Map<String, SlotPosition> slots) {
         try {
             return readBoth(target, slots);
@@ -157,7 +163,12 @@ public final class Sources implements AutoCloseable {
                 target, connectors, Optional.of(kafka.read(List.copyOf(known.values()))), lags.join());
     }
 
-    /** Spares the next sample a timeout that the caller has just waited for. */
+    /** Waits for the broker and topic settings that are being read. */
+    public void awaitKafkaSettings(Duration atMost) {
+        Poll.until(() -> kafkaSettings.values().stream().noneMatch(KafkaSettings::isReading), atMost);
+    }
+
+    /** Makes the next sample use this failure, so that it does not wait for the same timeout again. */
     public void reportFailure(String cluster, String reason) {
         knownFailures.put(cluster, reason);
     }
@@ -182,8 +193,8 @@ public final class Sources implements AutoCloseable {
         Map<String, CompletableFuture<R>> running = new LinkedHashMap<>();
         sources.forEach(
                 (name, source) -> running.put(name, CompletableFuture.supplyAsync(() -> read.apply(source), threads)));
-        Map<String, R> answers = new LinkedHashMap<>();
-        running.forEach((name, answer) -> answers.put(name, answer.join()));
-        return answers;
+        Map<String, R> results = new LinkedHashMap<>();
+        running.forEach((name, result) -> results.put(name, result.join()));
+        return results;
     }
 }

@@ -35,7 +35,7 @@ public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSe
         return within(headroom / growth.getAsDouble());
     }
 
-    /** A trend of an hour says nothing about next year. */
+    /** Discards forecasts beyond the horizon, because the growth rate is measured over an hour at most. */
     private static OptionalDouble within(double seconds) {
         return seconds <= HORIZON_SECONDS ? OptionalDouble.of(seconds) : OptionalDouble.empty();
     }

@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.state;
 
+import java.time.Duration;
 import java.util.OptionalDouble;
 import java.util.stream.LongStream;
 
@@ -21,43 +22,54 @@ public final class Growth {
     /** The fraction of the growth rate that must persist in the last quarter. */
     private static final double SUSTAINED = 0.25;
 
+    /** The releases that a window must span. After a rise in load, retention takes several to settle. */
+    private static final int MIN_RELEASES = 8;
+
     private static final double MILLIS = 1000;
 
     private Growth() {}
 
     /** Never negative; empty while there are too few samples. */
-    public static OptionalDouble bytesPerSecond(TimeSeries held, long intervalMillis) {
+    public static OptionalDouble bytesPerSecond(TimeSeries retained, long intervalMillis) {
+        return bytesPerSecond(retained, intervalMillis, Duration.ZERO);
+    }
+
+    /** The same for WAL that is released only at this interval. A shorter window would mistake one tooth for a trend. */
+    public static OptionalDouble bytesPerSecond(TimeSeries retained, long intervalMillis, Duration releaseInterval) {
         return LongStream.of(WINDOWS)
-                .mapToObj(samples -> within(held, samples * intervalMillis))
+                .filter(samples -> Duration.ofMillis(samples * intervalMillis)
+                                .compareTo(releaseInterval.multipliedBy(MIN_RELEASES))
+                        >= 0)
+                .mapToObj(samples -> within(retained, samples * intervalMillis))
                 .flatMapToDouble(OptionalDouble::stream)
                 .max();
     }
 
-    private static OptionalDouble within(TimeSeries held, long window) {
-        if (held.latest().isEmpty()) {
+    private static OptionalDouble within(TimeSeries retained, long window) {
+        if (retained.latest().isEmpty()) {
             return OptionalDouble.empty();
         }
-        long now = held.latest().get().millis();
+        long now = retained.latest().get().millis();
         long half = window / 2;
-        Part younger = Part.of(held, now - half, now);
-        Part older = Part.of(held, now - window, now - half);
-        if (younger.span < half * COVERED || older.span < half * COVERED) {
+        Span newer = Span.of(retained, now - half, now);
+        Span older = Span.of(retained, now - window, now - half);
+        if (newer.span < half * COVERED || older.span < half * COVERED) {
             return OptionalDouble.empty();
         }
-        double grown = (double) (younger.lowest - older.lowest);
-        double growth = Math.max(0, grown * MILLIS / (younger.first - older.first));
-        Part last = Part.of(held, now - half / 2, now);
-        double lately = (double) (held.latest().get().value() - last.lowest);
-        return OptionalDouble.of(lately * MILLIS < growth * last.span * SUSTAINED ? 0 : growth);
+        double grown = (double) (newer.lowest - older.lowest);
+        double growth = Math.max(0, grown * MILLIS / (newer.first - older.first));
+        Span last = Span.of(retained, now - half / 2, now);
+        double recentGrowth = (double) (retained.latest().get().value() - last.lowest);
+        return OptionalDouble.of(recentGrowth * MILLIS < growth * last.span * SUSTAINED ? 0 : growth);
     }
 
-    private record Part(long first, long span, long lowest) {
+    private record Span(long first, long span, long lowest) {
 
-        static Part of(TimeSeries held, long from, long to) {
+        static Span of(TimeSeries retained, long from, long to) {
             long first = Long.MAX_VALUE;
             long last = Long.MIN_VALUE;
             long lowest = Long.MAX_VALUE;
-            for (var points = held.newestFirst(); points.hasNext(); ) {
+            for (var points = retained.newestFirst(); points.hasNext(); ) {
                 TimeSeries.Point point = points.next();
                 if (point.millis() < from) {
                     break;
@@ -68,7 +80,7 @@ public final class Growth {
                     lowest = Math.min(lowest, point.value());
                 }
             }
-            return new Part(first, last == Long.MIN_VALUE ? 0 : last - first, lowest);
+            return new Span(first, last == Long.MIN_VALUE ? 0 : last - first, lowest);
         }
     }
 }

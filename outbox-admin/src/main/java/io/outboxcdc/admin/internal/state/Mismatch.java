@@ -57,8 +57,8 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
     /** Adds a gap, or extends the known one. */
     Mismatch with(Gap found) {
         Lsn offset = gap.map(Gap::offset).orElse(found.offset());
-        boolean madeAnew = found.madeAnew() || gap.map(Gap::madeAnew).orElse(false);
-        return new Mismatch(Optional.of(new Gap(found.slot(), offset, madeAnew)), ahead, readerMissing, skipped);
+        boolean recreated = found.madeAnew() || gap.map(Gap::madeAnew).orElse(false);
+        return new Mismatch(Optional.of(new Gap(found.slot(), offset, recreated)), ahead, readerMissing, skipped);
     }
 
     Mismatch with(Skipped found) {
@@ -69,7 +69,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
     static Mismatch of(Observation sample, Mismatch before) {
         if (sample.connector().isEmpty()) {
             return new Mismatch(
-                    madeAnew(sample, before), Optional.empty(), false, skipped(sample, before, Optional.empty()));
+                    recreationGap(sample, before), Optional.empty(), false, skipped(sample, before, Optional.empty()));
         }
         if (sample.offsetCheck().filter(OffsetCheck::isForked).isPresent()) {
             return new Mismatch(
@@ -93,11 +93,11 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
                 .or(() -> ahead.filter(found -> sample.isExpectedPrimary())
                         .map(found -> new Skipped(found.head(), found.offset(), sample.now(), Optional.of(false))))
                 .filter(found -> found.setForward().orElse(false) || !sample.taskChecksContinuity())
-                .or(() -> setForward(sample));
+                .or(() -> offsetMovedForward(sample));
     }
 
     /** Offsets can be altered only while the connector is stopped. */
-    private static Optional<Skipped> setForward(Observation sample) {
+    private static Optional<Skipped> offsetMovedForward(Observation sample) {
         Optional<Lsn> written = sample.memory().written();
         Optional<Lsn> slot = sample.slot().flatMap(SlotFacts::confirmed);
         return sample.storedOffset()
@@ -117,9 +117,9 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
         if (sample.otherSlot().isPresent()) {
             return Optional.empty();
         }
-        Optional<Gap> madeAnew = madeAnew(sample, before);
-        if (madeAnew.isPresent()) {
-            return madeAnew;
+        Optional<Gap> recreated = recreationGap(sample, before);
+        if (recreated.isPresent()) {
+            return recreated;
         }
         // Deleting the offset hides the gap without closing it.
         return sample.storedOffset().isPresent() && sample.slot().isPresent()
@@ -135,7 +135,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
                 .isPresent();
     }
 
-    private static Optional<Gap> madeAnew(Observation sample, Mismatch before) {
+    private static Optional<Gap> recreationGap(Observation sample, Mismatch before) {
         return before.gap.filter(Gap::madeAnew).filter(found -> !isRegisteredSince(sample, found.offset()));
     }
 

@@ -11,12 +11,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * One sample of one slot. The sampler reads the slot, then the offset, then the end of the WAL. None passes the next, so
- * concurrent progress cannot look like a mismatch.
+ * One sample of one slot. The sampler reads the slot, then the offset, then the end of the WAL. Each is at or before the
+ * next, so concurrent progress cannot look like a mismatch.
  *
  * @param connector empty if not monitored; the inner value is empty if Connect has no such connector
  * @param kafka empty if not monitored
  * @param serverChange the evidence that this is not the expected server
+ * @param lag how late events reach Kafka
  * @param memory includes this sample, except for its mismatches
  */
 public record Observation(
@@ -29,10 +30,26 @@ public record Observation(
         Optional<String> serverChange,
         boolean beingDecoded,
         TimeLag lag,
-        SlotMemory memory) {
+        SlotMemory memory,
+        Cadence cadence) {
 
     /** Heartbeats sent before a stall can arrive this much later. */
     private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
+
+    public Observation withLag(TimeLag other) {
+        return new Observation(
+                now,
+                expected,
+                server,
+                connector,
+                headAfterOffset,
+                kafka,
+                serverChange,
+                beingDecoded,
+                other,
+                memory,
+                cadence);
+    }
 
     public Optional<SlotFacts> slot() {
         return server.value().map(facts -> facts.slots().get(expected.slot()));
@@ -71,11 +88,28 @@ public record Observation(
     boolean heartbeatsArrive() {
         return kafka.flatMap(Reading::value)
                 .flatMap(KafkaFacts::newestHeartbeat)
-                .filter(beat -> beat.isAfter(memory.stalledSince().plus(IN_FLIGHT)))
+                .filter(beat -> beat.isAfter(
+                        memory.stalledSince().plus(cadence.offsetFlush()).plus(IN_FLIGHT)))
                 .isPresent();
     }
 
-    /** Also true if there is known to be no offset. */
+    /** How late the next heartbeat is; empty if none is expected or none was read. */
+    Optional<Duration> heartbeatOverdue() {
+        return kafka.flatMap(Reading::value)
+                .flatMap(KafkaFacts::newestHeartbeat)
+                .filter(beat -> !cadence.heartbeat().isZero())
+                .map(beat -> Duration.between(beat.plus(cadence.heartbeat()), now))
+                .map(late -> late.isNegative() ? Duration.ZERO : late);
+    }
+
+    /** Whether the slot's next advance is this late. If Kafka already shows a stall, the usual interval does not apply. */
+    boolean isStalledFor(Duration limit) {
+        boolean shownByKafka = isKafkaDown()
+                || heartbeatOverdue().filter(late -> late.compareTo(limit) >= 0).isPresent();
+        return standstill().compareTo(shownByKafka ? limit : limit.plus(cadence.confirmationInterval())) >= 0;
+    }
+
+    /** Whether the offset request succeeded, even if it returned no offset. */
     boolean isOffsetKnown() {
         return connectorFacts()
                 .filter(facts -> facts.offset().value().isPresent())
@@ -129,7 +163,7 @@ public record Observation(
                 .findFirst();
     }
 
-    /** A standby may merely lag, and an unexpected server may be the wrong one. */
+    /** Whether positions on this server are conclusive. A standby may lag, and another server has unrelated positions. */
     public boolean isExpectedPrimary() {
         return serverChange.isEmpty()
                 && !server.value().map(ServerFacts::inRecovery).orElse(true);

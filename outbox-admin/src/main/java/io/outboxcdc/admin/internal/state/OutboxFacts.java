@@ -1,5 +1,7 @@
 package io.outboxcdc.admin.internal.state;
 
+import io.outboxcdc.admin.check.Finding;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -10,6 +12,7 @@ import java.util.OptionalDouble;
  * @param partitions oldest first
  * @param aheadSeconds until inserts find no partition; empty if they always do
  * @param makeAheadSeconds how far ahead maintenance creates partitions
+ * @param findings about partitioning and retention
  */
 public record OutboxFacts(
         long estimatedRows,
@@ -17,7 +20,8 @@ public record OutboxFacts(
         List<Partition> partitions,
         OptionalDouble aheadSeconds,
         double makeAheadSeconds,
-        Optional<InsertCount> inserts) {
+        Optional<InsertCount> inserts,
+        List<Finding> findings) {
 
     /** {@code bounds} is the output of {@code pg_get_expr}. */
     public record Partition(String name, String bounds) {}

@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
 
-    /** Also empty on a standby and for an unregistered slot. */
+    /** Empty if nothing was skipped, the replay is already recorded, the server is a standby, or the slot is not registered. */
     public static Optional<PendingReplay> of(Observation sample) {
         return registration(sample)
                 .filter(registration ->

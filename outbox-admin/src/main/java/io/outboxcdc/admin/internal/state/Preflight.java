@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Risky settings. */
+/** Collects the findings that raise the alert {@code OutboxPreflight}. */
 public final class Preflight {
 
     /** The slot's state and its alerts cover these. */
@@ -23,19 +23,20 @@ public final class Preflight {
     /**
      * One line for each error and warning. Critical findings are the state PUBLICATION_BROKEN instead.
      *
-     * @param surroundings what Connect and Kafka report, by slot name
+     * @param clusterFacts what Connect and Kafka report, by slot name
      */
-    public static List<String> of(ServerFacts server, Map<String, Facts> surroundings) {
+    public static List<String> of(ServerFacts server, Map<String, Facts> clusterFacts) {
         List<Finding> general = Checks.run(server.settings());
         List<Finding> findings = new ArrayList<>(general);
         WalAllowance.room(server).ifPresent(room -> adviseForDisk(server, room, findings));
         server.publications().forEach((slot, found) -> {
-            Facts facts = surroundings.getOrDefault(slot, Facts.none(slot));
+            Facts facts = clusterFacts.getOrDefault(slot, Facts.none(slot));
             Predicate<Finding> accepted = finding -> found.accepted().contains(finding.code());
             findings.removeIf(accepted.and(finding -> finding.object().equals("server")));
             Checks.run(found.pipeline(), facts.with(found.catalog())).stream()
                     .filter(accepted.or(general::contains).negate())
                     .forEach(findings::add);
+            server.tableFindings(slot).stream().filter(accepted.negate()).forEach(findings::add);
         });
 
         return findings.stream()
@@ -66,10 +67,10 @@ public final class Preflight {
 
     /** Only the monitor knows the WAL volume's size, so it can replace the general advice with a number. */
     private static void adviseForDisk(ServerFacts server, long room, List<Finding> findings) {
-        long most = server.settings().maxWalBytes();
-        if (most > WalAllowance.largest(room)) {
+        long maxWalBytes = server.settings().maxWalBytes();
+        if (maxWalBytes > WalAllowance.largest(room)) {
             String problem =
-                    "max_wal_size is " + Words.bytes(most) + ", and the disk has room for " + Words.bytes(room);
+                    "max_wal_size is " + Words.bytes(maxWalBytes) + ", and the disk has room for " + Words.bytes(room);
             findings.add(Finding.warning("max_wal_size", "server", problem, "Lower it, or enlarge the disk."));
         }
         String key = "max_slot_wal_keep_size";

@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.internal.state;
 
 import io.outboxcdc.admin.catalog.ServerSettings;
+import io.outboxcdc.admin.check.Finding;
 
 import java.time.Instant;
 import java.util.List;
@@ -150,6 +151,12 @@ public record ServerFacts(
         }
         double room = wal.diskFree().getAsLong() + Math.max(0, wal.bytes() - heldBytes());
         return Math.min(1, room / wal.diskTotal().getAsLong());
+    }
+
+    public List<Finding> tableFindings(String slot) {
+        return Optional.ofNullable(outboxes.get(slot))
+                .map(OutboxFacts::findings)
+                .orElse(List.of());
     }
 
     public long heldBytes() {

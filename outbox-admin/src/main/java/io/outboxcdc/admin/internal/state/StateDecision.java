@@ -72,7 +72,7 @@ public final class StateDecision {
         }
         Found found = new Found(server, slot.get());
         return checks.stream()
-                .map(question -> question.apply(sample, found))
+                .map(check -> check.apply(sample, found))
                 .flatMap(Optional::stream)
                 .findFirst()
                 .orElseGet(() -> new StateFinding(SlotState.OK, "the connector is up to date", ""));
@@ -86,7 +86,7 @@ public final class StateDecision {
                 .invalidationReason()
                 .map(reason -> "the server has invalidated it: " + reason)
                 .orElse(
-                        // 16 calls every lost slot conflicting; only a standby can conflict with recovery.
+                        // PostgreSQL 16 marks every lost slot as conflicting, even on a primary.
                         found.slot.conflicting() && found.server.inRecovery()
                                 ? "it conflicts with recovery"
                                 : "the server has removed WAL that it needs (max_slot_wal_keep_size)");
@@ -133,11 +133,11 @@ public final class StateDecision {
         boolean deleted = sample.isOffsetKnown() && sample.storedOffset().isEmpty();
         return Gap.unattended(sample)
                 .map(gap -> gap.madeAnew()
-                        ? madeAnew(sample, gap)
+                        ? recreatedSlot(sample, gap)
                         : deleted ? gapWithoutOffset(sample, gap) : gap(sample, gap));
     }
 
-    private static StateFinding madeAnew(Observation sample, Gap gap) {
+    private static StateFinding recreatedSlot(Observation sample, Gap gap) {
         return new StateFinding(
                 SlotState.OFFSET_GAP,
                 "the slot was dropped and recreated at " + gap.slot()
@@ -197,16 +197,16 @@ public final class StateDecision {
         String cause = broken.get().cause() + "; and ";
         String next = broken.get().next();
         return isUnreserved(sample, found)
-                .map(beside -> new StateFinding(
+                .map(hidden -> new StateFinding(
                         SlotState.PUBLICATION_BROKEN,
-                        cause + beside.cause(),
+                        cause + hidden.cause(),
                         RAISE_THE_LIMIT + ". " + next + " Then get the connector running."))
                 .or(() -> isInactive(sample, found)
-                        .map(beside -> new StateFinding(
+                        .map(hidden -> new StateFinding(
                                 SlotState.PUBLICATION_BROKEN,
-                                cause + beside.cause(),
-                                next + " After that: " + beside.next(),
-                                beside.reason())))
+                                cause + hidden.cause(),
+                                next + " After that: " + hidden.next(),
+                                hidden.reason())))
                 .or(() -> broken);
     }
 
@@ -224,7 +224,10 @@ public final class StateDecision {
                 .publicationMadeAnew()
                 .flatMap(position -> finding(
                         SlotState.PUBLICATION_BROKEN,
-                        "publication " + sample.expected().publication()
+                        "publication "
+                                + sample.publication()
+                                        .map(PublicationFacts::name)
+                                        .orElse(sample.expected().publication())
                                 + " was dropped and recreated, and the slot has not passed position " + position
                                 + " yet: earlier rows are stuck or skipped",
                         "Run outboxctl verify and replay the missing events."));
@@ -306,7 +309,7 @@ public final class StateDecision {
                     + " is PAUSED: it delivers nothing, and its slot retains WAL";
             return Optional.of(new StateFinding(SlotState.STALLED_DOWNSTREAM, why, "Resume the connector.", why));
         }
-        if (unconfirmed == 0 || sample.standstill().compareTo(thresholds.stalledAfter()) < 0) {
+        if (unconfirmed == 0 || !sample.isStalledFor(thresholds.stalledAfter())) {
             return Optional.empty();
         }
         String why = ConnectorCauses.whyNothingIsConfirmed(sample);
@@ -364,7 +367,7 @@ public final class StateDecision {
                 SlotState.CATCHING_UP,
                 "the connector is " + (sample.lag().atLeast() ? "at least " : "")
                         + Words.duration(sample.lag().seconds()) + " behind and "
-                        + (sample.standstill().compareTo(thresholds.catchingUpLag()) > 0
+                        + (sample.isStalledFor(thresholds.catchingUpLag())
                                 ? "has confirmed nothing for " + Words.duration(sample.standstill())
                                 : "is making progress"),
                 "");

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 /**
  * The position that a Debezium PostgreSQL connector has stored with Connect.
  *
- * @param committed the last commit that was sent whole ({@code lsn_commit}); empty before the first
- * @param processed the last change that was sent whole ({@code lsn_proc})
+ * @param committed the last transaction that was sent completely ({@code lsn_commit}); empty before the first
+ * @param processed the last change that was sent completely ({@code lsn_proc})
  * @param latest the last change that was sent ({@code lsn})
  * @param time when the transaction of that change was committed ({@code ts_usec})
  * @param timeline of these positions; stored only by a task that checks continuity
@@ -25,9 +25,32 @@ public record StoredOffset(
         Optional<Integer> timeline,
         Optional<Divergence> divergence,
         Optional<Boolean> deliveryGuard,
-        Optional<String> systemIdentifier) {
+        Optional<String> systemIdentifier,
+        WorkerSettings worker) {
 
-    /** One with Debezium's fields only. */
+    /** An offset that does not record the worker's settings. */
+    public StoredOffset(
+            Optional<Lsn> committed,
+            Optional<Lsn> processed,
+            Optional<Lsn> latest,
+            Optional<Instant> time,
+            Optional<Integer> timeline,
+            Optional<Divergence> divergence,
+            Optional<Boolean> deliveryGuard,
+            Optional<String> systemIdentifier) {
+        this(
+                committed,
+                processed,
+                latest,
+                time,
+                timeline,
+                divergence,
+                deliveryGuard,
+                systemIdentifier,
+                WorkerSettings.UNKNOWN);
+    }
+
+    /** An offset with only Debezium's fields. */
     public StoredOffset(
             Optional<Lsn> committed, Optional<Lsn> processed, Optional<Lsn> latest, Optional<Instant> time) {
         this(
@@ -38,7 +61,8 @@ public record StoredOffset(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                WorkerSettings.UNKNOWN);
     }
 
     public StoredOffset(Optional<Lsn> committed, Optional<Lsn> processed, Optional<Lsn> latest) {
@@ -49,10 +73,18 @@ public record StoredOffset(
         return Stream.of(committed, processed, latest).flatMap(Optional::stream).max(Lsn::compareTo);
     }
 
-    /** The same history at another position. */
+    /** A copy at another position, with the same labels. */
     public StoredOffset movedTo(Optional<Lsn> position) {
         return new StoredOffset(
-                position, position, position, Optional.empty(), timeline, divergence, deliveryGuard, systemIdentifier);
+                position,
+                position,
+                position,
+                Optional.empty(),
+                timeline,
+                divergence,
+                deliveryGuard,
+                systemIdentifier,
+                worker);
     }
 
     /** Whether the task will compare it with the server's history before reading. Older plugins store no timeline, and do not. */

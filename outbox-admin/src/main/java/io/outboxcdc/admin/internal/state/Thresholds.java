@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The limits between slot states.
  *
- * @param stalledAfter the time without a confirmation
+ * @param stalledAfter how late a confirmation may be, given the {@link Cadence}
  * @param heldByTransactionBytes the confirmed WAL that an open transaction may retain
  * @param writerAge the age from which a transaction is reported
  * @param unsentBytes the backlog that counts as backpressure

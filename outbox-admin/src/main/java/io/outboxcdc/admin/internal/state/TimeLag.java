@@ -5,7 +5,7 @@ import io.outboxcdc.admin.internal.state.TimeSeries.Point;
 import java.util.Iterator;
 
 /**
- * The age of the confirmed position. Unlike the server's lag columns, it also covers an inactive slot.
+ * The age of a WAL position. Unlike the server's lag columns, it also covers an inactive slot.
  *
  * @param atLeast whether the position is older than all samples
  */

@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 /** Safe values of {@code max_slot_wal_keep_size} for the WAL volume. */
 final class WalAllowance {
 
-    private static final double PART_OF_ROOM = 0.6;
+    private static final double USABLE_FRACTION = 0.6;
     private static final long MB = 1024 * 1024;
 
     private WalAllowance() {}
@@ -29,7 +29,7 @@ final class WalAllowance {
     }
 
     static long largest(long room) {
-        return (long) (PART_OF_ROOM * room);
+        return (long) (USABLE_FRACTION * room);
     }
 
     static boolean keepsDiskFromFilling(ServerFacts server) {

@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.health;
 
+import io.outboxcdc.admin.internal.state.GroupLag;
 import io.outboxcdc.admin.internal.state.Observation;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.RelayFacts;
@@ -35,6 +36,15 @@ class StageTest {
                 .isEqualTo(Health.UNKNOWN);
         assertThat(Stage.relay(Reading.known(new RelayFacts(0, 0, 0, 0))).health())
                 .isEqualTo(Health.FAILING);
+    }
+
+    @Test
+    void consumersAreHealthyOnlyIfOneIsObserved() {
+        assertThat(Stage.consumers(Reading.known(0L), List.of()).health()).isEqualTo(Health.NOT_MONITORED);
+        assertThat(Stage.consumers(Reading.known(1L), List.of()).health()).isEqualTo(Health.DEGRADED);
+        assertThat(Stage.consumers(Reading.known(0L), List.of(new GroupLag("mail", "orders", 0)))
+                        .health())
+                .isEqualTo(Health.HEALTHY);
     }
 
     private static Stream<String> failing(Observation sample) {

@@ -87,6 +87,8 @@ public final class SampleBuilder {
     private boolean publicationYounger;
     private Optional<Integer> offsetTimeline = Optional.empty();
     private boolean configured;
+    private Cadence cadence = Cadence.CONTINUOUS;
+    private Optional<Instant> offsetTime = Optional.empty();
     private long archiverHolds;
     private long standbyHolds;
     private boolean offsetUnreadable;
@@ -265,12 +267,14 @@ public final class SampleBuilder {
     /** The outbox has these partitions. */
     public SampleBuilder partitions(OutboxFacts.Partition... partitions) {
         outboxes = Map.of(
-                "outbox", new OutboxFacts(0, 0, List.of(partitions), OptionalDouble.empty(), 1, Optional.empty()));
+                "outbox",
+                new OutboxFacts(0, 0, List.of(partitions), OptionalDouble.empty(), 1, Optional.empty(), List.of()));
         return this;
     }
 
     public SampleBuilder partitionsAhead(double ratio) {
-        outboxes = Map.of("outbox", new OutboxFacts(0, 0, List.of(), OptionalDouble.of(ratio), 1, Optional.empty()));
+        outboxes = Map.of(
+                "outbox", new OutboxFacts(0, 0, List.of(), OptionalDouble.of(ratio), 1, Optional.empty(), List.of()));
         return this;
     }
 
@@ -441,6 +445,17 @@ public final class SampleBuilder {
         return this;
     }
 
+    public SampleBuilder cadence(Cadence other) {
+        cadence = other;
+        return this;
+    }
+
+    /** The commit time of the last transaction that the stored offset covers. */
+    SampleBuilder offsetTime(Instant time) {
+        offsetTime = Optional.of(time);
+        return this;
+    }
+
     SampleBuilder lag(double seconds) {
         lag = new TimeLag(seconds, false);
         return this;
@@ -567,7 +582,7 @@ public final class SampleBuilder {
                         Optional.of(new Lsn(head + offsetAgainstHead.getAsLong())),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.empty(),
+                        offsetTime,
                         offsetTimeline,
                         Optional.empty(),
                         Optional.empty(),
@@ -626,7 +641,8 @@ public final class SampleBuilder {
                 serverChange,
                 beingDecoded,
                 lag,
-                memory);
+                memory,
+                cadence);
     }
 
     private ServerSettings settings() {

@@ -1,0 +1,35 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+/** Findings that are too costly for every sample, and can wait for a lock on the outbox. The caller sets a timeout. */
+public final class TableFindings {
+
+    private TableFindings() {}
+
+    /** A check that fails becomes a note. */
+    public static List<Finding> read(Connection connection, TableId outbox, String slot) {
+        List<Finding> findings = new ArrayList<>();
+        try {
+            if (!new CatalogReader(connection).isOfRelay(outbox)) {
+                findings.addAll(PartitionMoveCheck.run(connection, outbox));
+                findings.addAll(new RetentionCheck(connection, outbox).run(slot));
+            }
+        } catch (SQLException e) {
+            findings.add(new Finding(
+                    "NOT_CHECKED",
+                    Finding.Level.INFO,
+                    "table " + outbox,
+                    "cannot check the partitioning and retention of " + outbox + ": " + SqlErrors.firstLine(e),
+                    "Run outboxctl doctor again later."));
+        }
+        return findings;
+    }
+}

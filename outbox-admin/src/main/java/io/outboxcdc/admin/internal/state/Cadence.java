@@ -1,0 +1,54 @@
+package io.outboxcdc.admin.internal.state;
+
+import io.outboxcdc.admin.model.Pipeline;
+
+import java.time.Duration;
+import java.util.Optional;
+/**
+ * How often a healthy pipeline shows progress. A slot advances only when Connect stores an offset, and an idle connector has a new
+ * offset only with a heartbeat.
+ *
+ * @param heartbeat the time between two heartbeats in Kafka
+ * @param offsetFlush how long a delivered record waits for its offset to be stored; zero with exactly-once
+ */
+public record Cadence(Duration heartbeat, Duration offsetFlush) {
+
+    /** Frequent enough for the slot's position to show what is delivered. */
+    public static final Cadence CONTINUOUS = new Cadence(Duration.ZERO, Duration.ZERO);
+
+    /** Connect's default {@code offset.flush.interval.ms}. Also assumed for a heartbeat interval that a config provider hides. */
+    private static final Duration ASSUMED = Duration.ofMinutes(1);
+
+    /** The thresholds already allow for this much. */
+    private static final Duration NEGLIGIBLE = Duration.ofSeconds(5);
+
+    public static Cadence of(Pipeline pipeline, WorkerSettings worker) {
+        Duration heartbeat = pipeline.sendsHeartbeats()
+                ? millis(pipeline, "heartbeat.interval.ms").orElse(ASSUMED)
+                : Duration.ZERO;
+        Duration flush = worker.offsetFlushInterval().orElse(ASSUMED);
+        if (worker.exactlyOnce().orElseGet(pipeline::requiresExactlyOnce)) {
+            if (pipeline.settings().keyword("transaction.boundary", "poll").equals("interval")) {
+                heartbeat = heartbeat.plus(
+                        millis(pipeline, "transaction.boundary.interval.ms").orElse(flush));
+            }
+            flush = Duration.ZERO;
+        }
+        Cadence cadence = new Cadence(heartbeat, flush);
+        return cadence.confirmationDelay().compareTo(NEGLIGIBLE) <= 0 ? CONTINUOUS : cadence;
+    }
+
+    /** The longest time between two advances of the slot. */
+    public Duration confirmationInterval() {
+        return heartbeat.plus(offsetFlush);
+    }
+
+    /** The greatest age of the slot's position. A heartbeat carries the position that the previous heartbeat's query wrote. */
+    public Duration confirmationDelay() {
+        return confirmationInterval().plus(heartbeat);
+    }
+
+    private static Optional<Duration> millis(Pipeline pipeline, String setting) {
+        return pipeline.settings().number(setting).map(Duration::ofMillis);
+    }
+}

@@ -1,0 +1,63 @@
+package io.outboxcdc.operations.doctor;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
+import io.outboxcdc.admin.internal.read.KafkaReader;
+import io.outboxcdc.admin.internal.state.Words;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.utils.Utils;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Stream;
+
+/** Tells stopped brokers from slow ones. Kafka's client retries a refused connection, and reports both as a timeout. */
+final class KafkaOutage {
+
+    private static final int CONNECT_TIMEOUT_MILLIS = 1000;
+
+    private KafkaOutage() {}
+
+    static Optional<Finding> check(Properties client) {
+        String servers = client.getProperty("bootstrap.servers", "");
+        try {
+            KafkaReader.requireReachable(client);
+            return Optional.empty();
+        } catch (TimeoutException e) {
+            if (Stream.of(servers.split(",")).map(String::strip).allMatch(KafkaOutage::refusesConnections)) {
+                return finding(
+                        "Kafka refuses connections at " + servers,
+                        "Start the brokers, or correct --bootstrap-servers.");
+            }
+            return finding(
+                    "the request to Kafka at " + servers + " timed out after "
+                            + Words.duration(KafkaReader.firstContactTimeout(client)),
+                    "If the brokers or this machine are busy, raise --timeout. Otherwise check the brokers, the network and security.protocol.");
+        } catch (KafkaException e) {
+            return finding(KafkaClients.failure(client, e), "Correct --bootstrap-servers or --kafka-config.");
+        }
+    }
+
+    private static boolean refusesConnections(String server) {
+        String host = Utils.getHost(server);
+        Integer port = Utils.getPort(server);
+        if (host == null || port == null) {
+            return true;
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MILLIS);
+            return false;
+        } catch (IOException e) {
+            return e instanceof ConnectException;
+        }
+    }
+
+    private static Optional<Finding> finding(String problem, String fix) {
+        return Optional.of(Finding.error("KAFKA", "brokers", problem, fix));
+    }
+}
