@@ -12,6 +12,7 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.schema.SchemaCheck;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 
 import java.time.Duration;
@@ -107,6 +108,7 @@ public final class Deployment {
                 problems);
         problems.addAll(Checks.run(Pipeline.of(meant), facts));
         if (facts.database().isPresent()) {
+            request.database().ifPresent(address -> problems.addAll(SchemaCheck.run(connect, address, meant)));
             // The offset may be another pipeline's, and then advice to delete it would do harm.
             Optional<Finding> doubt = problems.stream()
                     .filter(found -> OTHER_PIPELINE.contains(found.code())
