@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class OutboxctlTest {
@@ -30,6 +31,12 @@ class OutboxctlTest {
     @Test
     void aCommandThatChangesDataDoesNotGuessTheConnectorsConfiguration() throws IOException {
         HttpServer noConnectors = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        noConnectors.createContext("/", exchange -> {
+            // A 404 without Connect's message means that the worker is starting, and is retried for a minute.
+            exchange.sendResponseHeaders(404, 0);
+            exchange.getResponseBody().write("{\"message\": \"Connector outbox not found\"}".getBytes(UTF_8));
+            exchange.close();
+        });
         noConnectors.start();
         String address = "127.0.0.1:" + noConnectors.getAddress().getPort();
         Map<String, String> environment = Map.of(

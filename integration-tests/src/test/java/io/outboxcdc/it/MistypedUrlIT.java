@@ -1,5 +1,6 @@
 package io.outboxcdc.it;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -11,6 +12,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** In a process of its own, since the driver writes past the command's streams. What would break: a password in a job's log. */
+@Tag("ci")
 class MistypedUrlIT {
 
     @ParameterizedTest

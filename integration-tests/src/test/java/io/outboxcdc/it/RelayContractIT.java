@@ -146,6 +146,7 @@ class RelayContractIT {
     /** The record of a row that came after the connector's. */
     private static Seen second(String topic, UUID id) {
         return Seen.of(await(topic + " has " + id + " twice")
+                .pollDelay(Duration.ZERO)
                 .atMost(SOON)
                 .until(
                         () -> topics.records(topic).stream()

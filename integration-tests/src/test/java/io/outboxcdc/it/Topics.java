@@ -65,6 +65,8 @@ final class Topics implements AutoCloseable {
         properties.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         properties.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         properties.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+        // Each read waits for the fetch that the previous one left open, by default for half a second.
+        properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
         consumer = new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
@@ -98,6 +100,7 @@ final class Topics implements AutoCloseable {
 
     ConsumerRecord<byte[], byte[]> await(String topic, UUID id, Duration atMost) {
         return Awaitility.await(topic + " has " + id)
+                .pollDelay(Duration.ZERO)
                 .atMost(atMost)
                 .until(
                         () -> {

@@ -27,7 +27,10 @@ final class JavapSignatures {
     private static Stream<String> ofClass(File file) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
-        assertThat(ToolProvider.findFirst("javap").orElseThrow().run(out, out, "-protected", file.getPath()))
+        // Without -cp, each call opens every jar of this JVM's class path.
+        assertThat(ToolProvider.findFirst("javap")
+                        .orElseThrow()
+                        .run(out, out, "-protected", "-cp", file.getParent(), file.getPath()))
                 .as("%s", text)
                 .isZero();
         return Pattern.compile("(?m)^public .*?(?:class|interface) ([\\w.$]+)")

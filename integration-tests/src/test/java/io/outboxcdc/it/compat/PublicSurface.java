@@ -1,5 +1,6 @@
 package io.outboxcdc.it.compat;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -32,14 +33,18 @@ import java.util.stream.Stream;
 final class PublicSurface {
 
     private final SortedSet<String> lines = new TreeSet<>();
-    private final JavaClasses libraries = new ClassFileImporter()
-            .importPackages(
-                    "io.outboxcdc.admin",
-                    "io.outboxcdc.service",
-                    "io.outboxcdc.sql",
-                    "io.outboxcdc.client",
-                    "io.outboxcdc.router",
-                    "io.outboxcdc.stack");
+    private final JavaClasses libraries = ArchConfiguration.withThreadLocalScope(configuration -> {
+        // Only the list of types is needed, and resolving their dependencies takes seconds.
+        configuration.setResolveMissingDependenciesFromClassPath(false);
+        return new ClassFileImporter()
+                .importPackages(
+                        "io.outboxcdc.admin",
+                        "io.outboxcdc.service",
+                        "io.outboxcdc.sql",
+                        "io.outboxcdc.client",
+                        "io.outboxcdc.router",
+                        "io.outboxcdc.stack");
+    });
 
     private PublicSurface() {}
 

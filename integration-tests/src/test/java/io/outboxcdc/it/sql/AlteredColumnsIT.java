@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.sql.SqlScripts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import java.sql.SQLException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A letter can lack a column whose type was dropped. Its row must stay even if nothing lists it in outbox_kept_row. */
+@Tag("ci")
 class AlteredColumnsIT extends EachPostgresVersion {
     private static final String PUBLISH_ALL_COLUMNS = "ALTER PUBLICATION outbox SET TABLE outbox;";
     private static final String USE_DOMAIN =
@@ -29,6 +31,7 @@ class AlteredColumnsIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @CsvSource({"none, false", "none, true", "day, false", "day, true"})
+    @Tag("smoke")
     void earlierRowsStayUntilKafkaWasCheckedAfterTheirDelivery(String partitionBy, boolean disable) throws Exception {
         Upkeep upkeep = Upkeep.of(database, partitionBy);
         database.run(USE_DOMAIN, MAINTAIN);

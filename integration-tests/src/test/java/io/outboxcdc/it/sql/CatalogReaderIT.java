@@ -4,6 +4,7 @@ import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class CatalogReaderIT extends EachPostgresVersion {
 
     @Test
+    @Tag("ci")
     void readsTheShippedObjectsWhileTheTableIsLocked() throws SQLException {
         database.apply();
         try (Connection locker = database.connect();

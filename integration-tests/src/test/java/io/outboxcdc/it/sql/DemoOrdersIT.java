@@ -5,6 +5,7 @@ import io.outboxcdc.devcli.demo.CommitClock;
 import io.outboxcdc.devcli.demo.DemoSchema;
 import io.outboxcdc.devcli.demo.OrderWriters;
 import io.outboxcdc.stack.sql.OutboxSql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: by chance a newcomer who was promised orders sees none. */
+@Tag("ci")
 class DemoOrdersIT {
 
     private static final int RUNS = 20;

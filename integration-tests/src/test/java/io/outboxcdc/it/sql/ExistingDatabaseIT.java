@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.sql.SqlScripts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** The scripts in databases that have their own settings, privileges, encoding or an earlier installation. */
+@Tag("ci")
 class ExistingDatabaseIT extends EachPostgresVersion {
 
     private static final SqlScripts SCRIPTS = SqlScripts.bundled();
@@ -30,6 +32,7 @@ class ExistingDatabaseIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "day"})
+    @Tag("smoke")
     void theReleasedSchemaIsUpgradedWithItsData(String partitionBy) throws Exception {
         grantEverythingToAnon();
         try (FileSystem released = FileSystems.newFileSystem(Path.of("src/test/resources/released-sql.zip"))) {

@@ -7,6 +7,7 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /** The checks on tables and publications that our scripts did not create. */
+@Tag("ci")
 class ExistingOutboxIT extends EachPostgresVersion {
 
     private static final String COLUMNS = "(id uuid PRIMARY KEY, aggregatetype text, aggregateid text, payload jsonb)";
@@ -48,6 +50,7 @@ class ExistingOutboxIT extends EachPostgresVersion {
             Rails     | outbox_events    | id bigserial | aggregate_type varchar | aggregate_id bigint | payload json | created_at timestamp(6)
             EF Core   | "OutboxMessages" | "Id" uuid | "Type" text | "AggregateId" integer | "Content" text | "OccurredOn" timestamptz
             """)
+    @Tag("smoke")
     void acceptsAFrameworksTable(
             String framework, String table, String id, String type, String key, String payload, String time)
             throws SQLException {

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.it.DocumentedSql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -18,6 +19,7 @@ class OlderEventTableIT {
 
     @ParameterizedTest
     @MethodSource("io.outboxcdc.it.sql.PostgresVersion#available")
+    @Tag("ci")
     void anEventThatTheOlderTableDiscardsIsNotPublished(PostgresVersion version) throws SQLException {
         List<String> blocks = DocumentedSql.of("how-to/migrate-from-a-polling-publisher.md");
         String olderTable = blocks.get(0);

@@ -10,6 +10,7 @@ import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotPreconditions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What an operator may do to a slot, on every server. What would break: events are given up that nobody knew of. */
+@Tag("ci")
 class OperatorSlotIT extends EachPostgresVersion {
 
     private static final String OWES = "slot outbox has a replay pending";
@@ -34,6 +36,7 @@ class OperatorSlotIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void whatIsLostIsCountedAndTheSlotMoved() throws SQLException {
         database.run(Events.INSERT, Events.INSERT, "CREATE TABLE noise AS SELECT generate_series(1, 1000)");
         SlotOperation toTheEnd = new SlotOperation.Advance(end());
@@ -124,6 +127,7 @@ class OperatorSlotIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void aLostSlotIsMadeAnewAndUpkeepKeepsAllUntilItIsRegisteredAnew() throws SQLException {
         database.loseSlot();
         assertThat(problems(new SlotOperation.Advance(end()), Optional.empty()))

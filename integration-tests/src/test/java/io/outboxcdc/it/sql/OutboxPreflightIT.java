@@ -5,6 +5,7 @@ import io.outboxcdc.stack.sql.Finding.Code;
 import io.outboxcdc.stack.sql.OutboxPreflight;
 import io.outboxcdc.stack.sql.OutboxSql;
 import io.outboxcdc.stack.sql.OutboxTarget;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.replication.PGReplicationStream;
 
@@ -19,10 +20,12 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 /** Each finding on a database that is really broken in that way, and none on a good one. */
 @SuppressWarnings("deprecation")
+@Tag("ci")
 class OutboxPreflightIT extends EachPostgresVersion {
     private static final OutboxTarget TARGET = OutboxTarget.standard();
 
     @Test
+    @Tag("smoke")
     void nothingIsFoundAfterTheScriptsWhoeverAsks() throws SQLException {
         database.apply();
 
@@ -158,6 +161,7 @@ class OutboxPreflightIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void aLostSlotIsFoundAndRefusedByTheScripts() throws SQLException {
         database.apply();
         database.loseSlot();

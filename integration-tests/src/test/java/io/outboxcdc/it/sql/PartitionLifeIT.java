@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.client.upkeep.UpkeepStep;
 import io.outboxcdc.client.upkeep.UpkeepStep.Kind;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.SQLException;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A partition is made before it is needed, and goes when nobody can need it any more; in between the table says why. */
+@Tag("ci")
 class PartitionLifeIT extends EachPostgresVersion {
     private static final String RANGES_WITHOUT_GAP = "SELECT count(*) FROM (SELECT range_from,"
             + " lag(range_to) OVER (ORDER BY range_from) AS before FROM outbox_partition) r WHERE before <> range_from";
@@ -63,6 +65,7 @@ class PartitionLifeIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void aPartitionGoesWhenItsTimeIsOverAndTheSlotHasConfirmedPastItsEnd() throws Exception {
         String partition = upkeep.pastPartition(30);
         database.run(Upkeep.insertFrom(30), Events.INSERT);
@@ -118,6 +121,7 @@ class PartitionLifeIT extends EachPostgresVersion {
      * was dropped before it was read.
      */
     @Test
+    @Tag("smoke")
     void nothingIsDroppedThatTheConnectorHasNotRead() throws Exception {
         Random random = new Random(version.name().hashCode());
         Map<String, Set<String>> written = new HashMap<>();

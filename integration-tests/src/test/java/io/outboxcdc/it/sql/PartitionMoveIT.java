@@ -4,6 +4,7 @@ import io.outboxcdc.client.upkeep.UpkeepStep.Kind;
 import io.outboxcdc.it.DocumentedSql;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The steps of docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox, as far as a database shows them. */
+@Tag("ci")
 class PartitionMoveIT extends EachPostgresVersion {
     private static final String PUBLISHED = "SELECT DISTINCT array_to_string(array(SELECT attname FROM pg_attribute"
             + " WHERE attrelid = prrelid AND attnum = ANY (prattrs) ORDER BY attnum), ',') FROM pg_publication_rel";
@@ -34,6 +36,7 @@ class PartitionMoveIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void noEventIsLostAndNoWriterIsStoppedByIt() throws Exception {
         try (ConstantWriters writers = ConstantWriters.start(database, 3, "2s");
                 Connection late = database.connect();

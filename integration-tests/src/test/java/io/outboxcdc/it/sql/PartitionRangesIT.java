@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.client.upkeep.UpkeepStep.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -9,6 +10,7 @@ import static io.outboxcdc.it.sql.Upkeep.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: a time for which there is no partition. Then no event can be written. */
+@Tag("ci")
 class PartitionRangesIT extends EachPostgresVersion {
 
     @Test

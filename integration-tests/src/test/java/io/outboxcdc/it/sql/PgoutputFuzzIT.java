@@ -7,6 +7,7 @@ import io.outboxcdc.operations.slot.LossEstimator;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,6 +25,7 @@ import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Compares what the slot commands decode from pgoutput with what was written, for random transactions and message contents. */
+@Tag("ci")
 class PgoutputFuzzIT extends EachPostgresVersion {
     /** Prefixes of each other, message type letters, and multi-byte text. */
     private static final List<String> PREFIXES =

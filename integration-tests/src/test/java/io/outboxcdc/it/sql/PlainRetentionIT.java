@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.client.upkeep.UpkeepStep;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 /** Old rows of a plain outbox go in batches, and none before every slot has confirmed past it. */
+@Tag("ci")
 class PlainRetentionIT extends EachPostgresVersion {
     private static final String OLD = Upkeep.insertFrom(30);
 
@@ -31,6 +33,7 @@ class PlainRetentionIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void rowsGoWhenTheirTimeIsOverAndTheSlotHasConfirmedThem() throws Exception {
         database.run(OLD, OLD, Upkeep.insertFrom(6), Events.INSERT);
 
@@ -130,6 +133,7 @@ class PlainRetentionIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void aSlotThatIsGoneOrLostKeepsAllRows() throws Exception {
         database.run(OLD);
         upkeep.round();

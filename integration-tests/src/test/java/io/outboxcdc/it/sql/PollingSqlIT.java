@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.relay.database.Sleep;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.stack.sql.OutboxSql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 /** The outbox for the relay: what is added to it, and who may do what. */
+@Tag("ci")
 class PollingSqlIT extends EachPostgresVersion {
 
     private static final List<String> COLUMNS = List.of("seq", "published_at", "attempts");
@@ -84,6 +86,7 @@ class PollingSqlIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void withoutASlotItNeedsNoReplicationAndLetsWritersIn(@TempDir Path folder) throws Exception {
         withoutSlot(folder).applyTo(database.connect());
         database.run("CREATE ROLE shop LOGIN", "GRANT outbox_writer TO shop");
@@ -281,6 +284,7 @@ class PollingSqlIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void writersCallAShardThatSleepsAndNoOther(@TempDir Path folder) throws Exception {
         withoutSlot(folder).applyTo(database.connect());
         int shard = Integer.parseInt(database.one("SELECT outbox_shard_of('7', 4)"));

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.stack.sql.OutboxSql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
@@ -11,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+@Tag("ci")
 class PublicationIT extends EachPostgresVersion {
     private static final String SETTINGS = "SELECT format('%s %s %s %s %s %s', puballtables, pubinsert, pubupdate,"
             + " pubdelete, pubtruncate, pubviaroot) FROM pg_publication WHERE pubname = 'outbox'";
@@ -27,6 +29,7 @@ class PublicationIT extends EachPostgresVersion {
     private static final String REFUSED = "publication outbox publishes public.outbox, and a slot may read it: outbox";
 
     @Test
+    @Tag("smoke")
     void itPublishesInsertsOfTheOutboxThroughTheRoot() throws SQLException {
         database.apply();
 
@@ -37,6 +40,7 @@ class PublicationIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void neitherItsOwnerNorASuperuserCanDropIt() throws SQLException {
         applyAndHandToInstaller();
 

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** A replay blocks writers for a bounded time, and discards nothing that only the slot holds. */
+@Tag("ci")
 class RedeliveryBesideWritersIT extends EachPostgresVersion {
     private static final OutboxTables TABLES = OutboxTables.of(Optional.of(Pipeline.of(Map.of(
             "plugin.name",
@@ -50,6 +52,7 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "day"})
+    @Tag("smoke")
     void writersCommitWhileTheBacklogIsReinsertedAndTheirEventsFollowIt(String partitionBy) throws Exception {
         Upkeep.of(database, partitionBy);
         skipped(1);

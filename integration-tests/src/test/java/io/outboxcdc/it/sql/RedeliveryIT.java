@@ -2,6 +2,7 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,9 +26,11 @@ import static io.outboxcdc.it.sql.Recovery.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Events that a lost slot had not delivered. What would break: one is never sent, or overtakes another. */
+@Tag("ci")
 class RedeliveryIT extends EachPostgresVersion {
 
     @Test
+    @Tag("smoke")
     void theyAreSentAgainInTheirOrderAndBeforeAllLaterOnes() throws Exception {
         database.apply();
         database.run(event("1"), "BEGIN", event("2"), event("3"), "COMMIT");

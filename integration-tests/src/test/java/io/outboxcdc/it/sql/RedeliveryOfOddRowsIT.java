@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Rows that share an id, and rows of a partition that was taken off before the outbox was altered. What would break: the way back from
  * a lost slot fails each time, or leaves a row out.
  */
+@Tag("ci")
 class RedeliveryOfOddRowsIT extends EachPostgresVersion {
 
     private static final UUID RETRIED = UUID.randomUUID();

@@ -7,6 +7,7 @@ import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Slot recovery for tables that our scripts did not create. */
+@Tag("ci")
 class RedeliveryOfOwnTablesIT extends EachPostgresVersion {
     private static final String STOCK_COLUMNS =
             "aggregatetype text DEFAULT 'order', aggregateid text DEFAULT '7', payload text";
@@ -69,6 +71,7 @@ class RedeliveryOfOwnTablesIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void tablesOfDifferentShapesShareOneOrder() throws SQLException {
         database.run(
                 "CREATE TABLE a (id serial PRIMARY KEY, created_at timestamptz DEFAULT now(), " + STOCK_COLUMNS + ")",

@@ -5,6 +5,7 @@ import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.verify.TopicCleanup;
 import io.outboxcdc.operations.verify.TopicCleanup.Compaction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,6 +20,7 @@ import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A row that Kafka lacks is skipped only if commit timestamps prove that it was delivered. */
+@Tag("ci")
 class RedeliveryOfRemovedRecordsIT extends EachPostgresVersion {
     /** Aggregate b commits once, then aggregate a three times. Kafka has only the second event of a. */
     @ParameterizedTest

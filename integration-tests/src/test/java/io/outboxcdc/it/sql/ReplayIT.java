@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.cli.Outboxctl;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,8 +17,10 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What {@code replay} puts into the slot. */
+@Tag("ci")
 class ReplayIT extends EachPostgresVersion {
     @Test
+    @Tag("smoke")
     void rowsOfDetachedPartitionsAreReplayedInOrderAndARejectedRowStopsNoOther() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");
         upkeep.pastPartition(30);
@@ -35,6 +38,7 @@ class ReplayIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void onlyANewNameRepeatsAReplay() throws SQLException {
         database.apply();
         database.run(Events.INSERT);

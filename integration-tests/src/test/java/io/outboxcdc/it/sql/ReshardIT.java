@@ -4,6 +4,7 @@ import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /** Changing the number of shards opens no gap and no overlap. */
+@Tag("ci")
 class ReshardIT extends EachPostgresVersion {
 
     @SuppressWarnings("NullAway.Init")
@@ -109,6 +111,7 @@ class ReshardIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void aPipelineWithItsOwnNamesIsReshardedBesideAnother() throws SQLException {
         PipelineNames names = PipelineNames.of("mail-out")
                 .withOutbox(new TableName("public", "My Events"))

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Upkeep that the monitor runs by itself. What would break: no event can be written, and nobody was told in time. */
+@Tag("ci")
 class ScheduledUpkeepIT extends EachPostgresVersion {
 
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -48,6 +50,7 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void itMakesAndDropsPartitionsAndForgetsClaims() throws Exception {
         String old = upkeep.pastPartition(30);
         database.run(

@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /** Shards cover each row once, and the checks notice when they do not. */
+@Tag("ci")
 class ShardsIT extends EachPostgresVersion {
 
     @SuppressWarnings("NullAway.Init")
@@ -35,6 +37,7 @@ class ShardsIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "day"})
+    @Tag("smoke")
     void eachRowReachesOneShardAlsoAfterReapplying(String partitions) throws SQLException {
         database.install(scripts(3).with("outbox.partition_by", partitions));
         assertThat(sharded.replayPending()).isEmpty();

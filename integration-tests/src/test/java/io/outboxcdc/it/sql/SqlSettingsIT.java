@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.stack.sql.OutboxSql;
 import io.outboxcdc.stack.sql.OutboxSqlException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** What settings do and what is refused: the same on every version, so the oldest and the newest will do. */
 @ParameterizedClass
 @EnumSource(names = {"PG14", "PG18"})
+@Tag("ci")
 class SqlSettingsIT {
     @RegisterExtension
     final Databases databases = new Databases();
@@ -51,6 +53,7 @@ class SqlSettingsIT {
     }
 
     @Test
+    @Tag("smoke")
     void aNullPayloadIsAllowedOnlyOnRequest() throws SQLException {
         database.apply();
         assertThatThrownBy(() -> database.run(Events.insertWith("payload", "NULL")))
@@ -100,6 +103,7 @@ class SqlSettingsIT {
                 "outbox.slot_failover",
                 "outbox.slot_name"
             })
+    @Tag("smoke")
     void aWrongSettingIsAnErrorThatSaysWhatIsAccepted(String setting) {
         assertThatThrownBy(() -> database.apply(scriptsWith(setting, "Non sense")))
                 .isInstanceOfSatisfying(OutboxSqlException.class, e -> {

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.stack.sql.OutboxSql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -13,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Events as logical messages: who may emit them, and what the function refuses. */
+@Tag("ci")
 class TableFreeIT extends EachPostgresVersion {
     private static final String EMIT = "SELECT outbox_emit('Order', '7', 'OrderPlaced', '{\"total\": 1.10}')";
 
@@ -64,6 +66,7 @@ class TableFreeIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void theMessageIsTheRowAsJsonInTheSlot() throws SQLException {
         apply();
 

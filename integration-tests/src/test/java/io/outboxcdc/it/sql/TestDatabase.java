@@ -18,10 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 
-/**
- * A database that one test has to itself. It is emptied between tests instead of made anew, and what an administrator does
- * goes over one connection that stays open: both would take most of a test's time.
- */
+/** A database that one test has to itself. It is emptied between tests, which is quicker than recreating it. */
 final class TestDatabase {
     static final Path SCRIPTS =
             Path.of(System.getProperty("outbox.home"), "sql").normalize();
@@ -32,7 +29,7 @@ final class TestDatabase {
 
     private final String name;
 
-    private final Connection admin;
+    private Connection admin;
 
     private TestDatabase(EmbeddedServer server, String name, Connection admin) {
         this.server = server;
@@ -187,6 +184,7 @@ final class TestDatabase {
     void empty() throws SQLException {
         // A walsender lives a moment longer than its client.
         Awaitility.await()
+                .pollDelay(Duration.ZERO)
                 .atMost(Duration.ofMinutes(3))
                 .until(() ->
                         query("SELECT FROM pg_replication_slots WHERE active").isEmpty());
@@ -220,7 +218,11 @@ final class TestDatabase {
                     END IF;
                 END
                 $$
-                """, "RESET search_path");
+                """);
+        // A session keeps the plans of dropped functions and checks them at each DDL statement, which slows later
+        // tests.
+        admin.close();
+        admin = connect();
         slots.forEach(this::awaitCountForgotten);
     }
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.stack.sql.OutboxSql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /** A slot confirms past rows that its publication leaves out. Upkeep knows that they are owed, also without a monitor. */
+@Tag("ci")
 class UnpublishedRowsIT extends EachPostgresVersion {
 
     private static final String OWES = "SELECT owes_events FROM outbox_slot";
@@ -57,6 +59,7 @@ class UnpublishedRowsIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void otherColumnsDoNotHideThatTheOutboxWasTakenOutBeforeTheNextRound() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "none");
         upkeep.round();

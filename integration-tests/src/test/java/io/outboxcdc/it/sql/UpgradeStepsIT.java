@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.it.DocumentedSql;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The first step of docs/how-to/upgrade.md#postgresql. What would break: an event that is written after the last look at the slot. */
+@Tag("ci")
 class UpgradeStepsIT extends EachPostgresVersion {
 
     private static final List<String> BLOCKS = DocumentedSql.of("how-to/upgrade.md", "PostgreSQL");
@@ -35,6 +37,7 @@ class UpgradeStepsIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void whoeverHasOnlyReadOrPreparedCanStillWriteAnEvent() throws SQLException {
         try (Connection reader = database.connect();
                 Statement statement = reader.createStatement()) {

@@ -58,6 +58,7 @@ final class Upkeep {
     /** A partition begins at midnight, or with the hour: a test that meets that moment finds one more than it counts. */
     private static void awaitTimeBeforeTheNextPartition(ChronoUnit range) {
         Awaitility.await("the next partition's time")
+                .pollDelay(Duration.ZERO)
                 .atMost(TEST.multipliedBy(2))
                 .until(() -> {
                     Instant now = Instant.now();

@@ -14,6 +14,7 @@ import org.hibernate.jpa.HibernatePersistenceConfiguration;
 import org.jooq.SQLDialect;
 import org.jooq.impl.DSL;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -35,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Each sample commits the change and its event together, and neither when the change fails. */
+@Tag("ci")
 class WriterSamplesIT {
     private static final Order ORDER = new Order("42", new BigDecimal("12.50"));
 
@@ -70,6 +72,7 @@ class WriterSamplesIT {
     }
 
     @Test
+    @Tag("smoke")
     void plainJdbc() throws Exception {
         assertOneTransaction(new JdbcOrders(dataSource)::place);
     }

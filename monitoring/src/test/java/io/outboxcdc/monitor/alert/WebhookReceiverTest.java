@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.alert;
 
 import com.sun.net.httpserver.HttpServer;
 import io.outboxcdc.admin.internal.alert.AlertRule;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -21,6 +22,7 @@ class WebhookReceiverTest {
 
     /** What would break: a chat gateway that is slow and has taken the message gets the same alert again and again. */
     @Test
+    @Tag("ci")
     void aSlowWebhookThatSpeaksOnlyHttp11ReceivesTheAlert() throws IOException {
         CountDownLatch ended = new CountDownLatch(1);
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -1,6 +1,7 @@
 package io.outboxcdc.client.ledger;
 
 import io.outboxcdc.client.ledger.Finding.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ class BoundedMemoryTest {
     private static final long LOST_ONE_IN = 100_000;
 
     @Test
+    @Tag("ci")
     void eventsThatDoNotFitIntoMemoryAreJudgedAllTheSame(@TempDir Path folder) throws Exception {
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.cli.Outboxctl;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ class BenchRouterCommandTest {
     }
 
     @Test
+    @Tag("ci")
     void aQuickRunWritesOurAndTheStockRoutersCostOfEachCase() throws IOException {
         Path json = folder.resolve("router.json");
 

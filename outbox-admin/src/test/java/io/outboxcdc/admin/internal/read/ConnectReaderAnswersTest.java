@@ -10,6 +10,7 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -151,6 +152,7 @@ class ConnectReaderAnswersTest {
 
     /** What would break: one sample that never ends, and a monitor that is silent from then on. */
     @Test
+    @Tag("ci")
     void aWorkerThatFreezesInTheMiddleOfItsAnswerIsGivenUp() {
         answer(exchange -> {
             exchange.sendResponseHeaders(200, 1000);
@@ -184,6 +186,7 @@ class ConnectReaderAnswersTest {
 
     /** What would break: with many connectors a sample takes a minute, just when Kafka is down. */
     @Test
+    @Tag("ci")
     void aSilentKafkaIsWaitedForOnceAndNotForEachConnector() {
         AtomicInteger asked = new AtomicInteger();
         answer(exchange -> {
@@ -207,6 +210,7 @@ class ConnectReaderAnswersTest {
 
     /** What would break: with many connectors a sample takes a minute, and nobody looks at the databases meanwhile. */
     @Test
+    @Tag("ci")
     void ofAWorkerThatAnswersSlowlyEachConnectorsOffsetIsReadInItsTurn() {
         Set<String> names = Set.of("a", "b", "c", "d", "e", "f");
         answer(exchange -> {
