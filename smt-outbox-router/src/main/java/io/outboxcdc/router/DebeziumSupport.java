@@ -3,44 +3,57 @@ package io.outboxcdc.router;
 import io.debezium.connector.common.BaseSourceTask;
 import io.debezium.connector.postgresql.Module;
 import io.debezium.connector.postgresql.PostgresConnector;
+import io.debezium.connector.postgresql.PostgresConnectorTask;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
-import java.util.Optional;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Checks that the installed Debezium has the method that {@link OutboxConnectorTask} overrides. Without it the JVM still loads the
+ * Checks that the installed Debezium has the methods that {@link OutboxConnectorTask} overrides. Without them the JVM still loads the
  * task, which would then run without resuming exactly.
  */
 final class DebeziumSupport {
 
     private static final String HOOK = "validateSchemaHistory";
 
+    /** Debezium's task implements these in every supported version. */
+    private static final List<String> LIFECYCLE = List.of("start", "doPoll", "doStop");
+
     private DebeziumSupport() {}
 
     /** @throws ConnectException if the installed Debezium is not supported */
     static void require() {
-        if (!hasResumeHook(BaseSourceTask.class)) {
-            throw new ConnectException(
-                    ("OutboxConnector does not support Debezium %s. Install Debezium 3.2 to 3.7, or set"
-                                    + " connector.class to %s; OutboxRouter works with either class.")
-                            .formatted(Module.version(), PostgresConnector.class.getName()));
+        if (!hasResumeHook(BaseSourceTask.class)
+                || !LIFECYCLE.stream().allMatch(name -> isOverridden(PostgresConnectorTask.class, name))) {
+            throw unsupported("lacks a method that the task overrides");
         }
     }
 
-    static boolean hasResumeHook(Class<?> debeziumTask) {
-        return hook(debeziumTask)
-                .flatMap(theirs -> hook(OutboxConnectorTask.class)
-                        .filter(ours -> ours.getReturnType() == theirs.getReturnType()
-                                && Arrays.equals(ours.getParameterTypes(), theirs.getParameterTypes())))
-                .isPresent();
+    static ConnectException unsupported(String defect) {
+        return new ConnectException(TaskCode.CONTINUITY_UNCHECKED.message(
+                ("OutboxConnector does not support Debezium %s, which %s. Install Debezium 3.2 to 3.7, or set"
+                                + " connector.class to %s; OutboxRouter works with either class.")
+                        .formatted(Module.version(), defect, PostgresConnector.class.getName())));
     }
 
-    private static Optional<Method> hook(Class<?> task) {
+    static boolean hasResumeHook(Class<?> debeziumTask) {
+        return isOverridden(debeziumTask, HOOK);
+    }
+
+    private static boolean isOverridden(Class<?> debeziumTask, String name) {
+        return methods(debeziumTask, name)
+                .anyMatch(theirs -> methods(OutboxConnectorTask.class, name)
+                        .anyMatch(ours -> ours.getReturnType() == theirs.getReturnType()
+                                && Arrays.equals(ours.getParameterTypes(), theirs.getParameterTypes())));
+    }
+
+    private static Stream<Method> methods(Class<?> task, String name) {
         return Arrays.stream(task.getDeclaredMethods())
-                .filter(method -> method.getName().equals(HOOK) && !Modifier.isPrivate(method.getModifiers()))
-                .findFirst();
+                .filter(method -> method.getName().equals(name) && !Modifier.isPrivate(method.getModifiers()));
     }
 }

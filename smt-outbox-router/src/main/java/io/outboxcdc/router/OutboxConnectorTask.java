@@ -16,8 +16,11 @@ import io.outboxcdc.router.internal.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.continuity.StartErrors;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
 import io.outboxcdc.router.internal.decode.Envelope;
+import io.outboxcdc.router.internal.decode.SignalTables;
 import io.outboxcdc.router.internal.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.delivery.DeliveryMode;
+import io.outboxcdc.router.internal.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.delivery.GuardOption;
 import io.outboxcdc.router.internal.delivery.StreamErrors;
 import io.outboxcdc.router.internal.hold.TaskGate;
 import io.outboxcdc.router.internal.offset.CommitThrottle;
@@ -26,8 +29,8 @@ import io.outboxcdc.router.internal.offset.SlotConfirmer;
 import io.outboxcdc.router.internal.topic.TopicCatalog;
 import io.outboxcdc.router.internal.tuning.IdentityRecord;
 import io.outboxcdc.router.internal.tuning.StreamTuning;
+import io.outboxcdc.sql.internal.task.Safeguard;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +46,8 @@ import java.util.Optional;
 public final class OutboxConnectorTask extends PostgresConnectorTask {
 
     private final ContinuityGuard continuity = new ContinuityGuard();
-    private final TaskGate gate = new TaskGate();
+    private final DisabledSafeguards disabled = new DisabledSafeguards();
+    private final TaskGate gate = new TaskGate(disabled);
     private final StreamErrors errors = new StreamErrors(System::nanoTime);
     private final CommitThrottle commits = new CommitThrottle(System::nanoTime);
     private final CommittedOffset committed = new CommittedOffset();
@@ -52,6 +56,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private volatile Optional<SlotConfirmer> confirmer = Optional.empty();
     private volatile Map<String, String> sourcePartition = Map.of();
     private volatile boolean exactlyOnce;
+    private volatile boolean startChecked;
     private volatile Map<String, Object> offsetLabels = Map.of();
     private volatile Configuration settings = Configuration.empty();
 
@@ -72,18 +77,17 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         settings = config;
         // The producer, and so the guard, outlives Debezium's own restarts.
         if (offsetLabels.isEmpty()) {
-            boolean transactional = DeliveryMode.isExactlyOnce(this, context);
-            guard = DeliveryGuard.install(this, context, config.asMap());
-            // Without the guard, a commit can overtake its offset.
-            exactlyOnce = transactional && guard.isPresent();
-            offsetLabels = DeliveryGuard.offsetLabel(guard.isPresent());
+            installGuard(config.asMap());
         }
+        SignalTables.register(config.asMap());
+        startChecked = false;
+        errors.limitWaits(GuardOption.waitLimit(config.asMap()));
         errors.connecting();
         ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> started;
         try {
             started = super.start(config);
         } catch (RuntimeException e) {
-            throw StartErrors.retriableIfDisconnected(e);
+            throw errors.classify(StartErrors.retriableIfDisconnected(e));
         }
         tuning = StreamTuning.apply(started, config);
         confirmer = Optional.of(new SlotConfirmer(
@@ -91,6 +95,19 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
                 () -> continuity.confirmable(committedOffset()),
                 offset -> started.commitOffset(sourcePartition, offset)));
         return started;
+    }
+
+    private void installGuard(Map<String, String> config) {
+        Map<String, Object> labels = DeliveryMode.offsetLabels(this, context);
+        guard = DeliveryGuard.install(this, context, config, gate, disabled);
+        // Without the guard, a commit can overtake its offset.
+        exactlyOnce = guard.filter(DeliveryGuard::isTransactional).isPresent();
+        guard.flatMap(DeliveryGuard::outageWait).ifPresent(gate::waitWith);
+        if (exactlyOnce) {
+            guard.orElseThrow().beforeCommit(gate.deferUntilCommit());
+        }
+        labels.putAll(DeliveryGuard.offsetLabel(guard.isPresent()));
+        offsetLabels = labels;
     }
 
     /** Debezium calls this at every start and reconnect, before it creates or reads the slot. */
@@ -105,17 +122,17 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         sourcePartition = offsets.getTheOnlyPartition().getSourcePartition();
         if (!snapshotter.shouldStream()) {
             super.validateSchemaHistory(config, validator, offsets, schema, snapshotter);
+            startChecked = true;
             return;
         }
         PostgresConnectorConfig postgres = (PostgresConnectorConfig) config;
         PostgresPartition partition = offsets.getTheOnlyPartition();
-        ContinuityGuard.Start start;
-        try {
-            start = continuity.start(
-                    settings, postgres, snapshotter, () -> committed.loaded(storedOffset()), offsetLabels);
-            gate.start(StreamSettings.of(settings, postgres), settings.asMap(), start, exactlyOnce);
-        } catch (RetriableException e) {
-            throw errors.classify(e);
+        ContinuityGuard.Start start =
+                continuity.start(settings, postgres, snapshotter, () -> committed.loaded(storedOffset()), offsetLabels);
+        StreamSettings stream = StreamSettings.of(settings, postgres);
+        gate.start(stream, settings.asMap(), start, exactlyOnce);
+        if (stream.slotMayLead()) {
+            disabled.add(Safeguard.GAP_DETECTION, "Debezium may move the slot past the offset");
         }
         // Where the slot is trusted, Debezium's weaker check of the stored offset still applies.
         boolean available = start.established() || validator.validate(partition, offsets.getTheOnlyOffset(), config);
@@ -127,6 +144,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
                                 : new PostgresOffsetContext.Loader(postgres).load(start.offset()));
         super.validateSchemaHistory(
                 config, (anyPartition, anyOffset, anyConfig) -> available, offsets, schema, snapshotter);
+        startChecked = true;
     }
 
     @Override
@@ -142,6 +160,9 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
 
     @Override
     public List<SourceRecord> doPoll() throws InterruptedException {
+        if (!startChecked) {
+            throw DebeziumSupport.unsupported("started to read without calling the continuity check");
+        }
         guard.ifPresent(DeliveryGuard::beforePoll);
         TopicCatalog.current().refreshAhead();
         return gate.poll(this::readBatch);
@@ -156,7 +177,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         if (!undelivered.isEmpty()) {
             commits.recordsPolled();
         }
-        return IdentityRecord.copiesOf(undelivered, continuity::labelled);
+        return IdentityRecord.copiesOf(undelivered, offset -> disabled.labelled(continuity.labelled(offset)));
     }
 
     /** With exactly-once, Connect calls this after the commit. A dropped record has no metadata, and its offset was not stored. */

@@ -104,14 +104,19 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         if (current == null) {
             throw new IllegalStateException("OutboxRouter has not been configured; call configure before apply.");
         }
+        EventGate gate = EventGate.current();
+        gate.throwIfFailed();
         if (current.settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD) {
-            EventGate gate = EventGate.current();
             if (!gate.admits(record)) {
                 return null;
             }
             Verdict.DeadLetter earlier = gate.earlierVerdict(record).orElse(null);
             if (earlier != null) {
                 return deadLetter(record, earlier, current.settings);
+            }
+            OutboxEvent released = gate.released(record).orElse(null);
+            if (released != null) {
+                return route(record, released, current);
             }
         }
         Change change = current.reader.read(record);

@@ -4,6 +4,7 @@ import io.outboxcdc.router.internal.output.Converters;
 import io.outboxcdc.router.internal.output.GuardedChain;
 import io.outboxcdc.router.internal.output.OutageWait;
 import io.outboxcdc.router.internal.output.OutputLimits;
+import io.outboxcdc.router.internal.output.RejectionHistory;
 import io.outboxcdc.router.internal.output.Stage;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.Converter;
@@ -35,6 +36,7 @@ final class ChainUnderTest {
     HeaderConverter header = new StringConverter();
     OutputLimits limits = new OutputLimits(1_048_576, MAX_REJECTIONS);
     OutageWait outage = delay -> false;
+    RejectionHistory history = new RejectionHistory() {};
     private final List<Stage> stages = new ArrayList<>();
 
     ChainUnderTest(String... routerOptions) {
@@ -62,7 +64,7 @@ final class ChainUnderTest {
     }
 
     GuardedChain build() {
-        return new GuardedChain(stages, new Converters(key, value, header), limits, outage);
+        return new GuardedChain(stages, new Converters(key, value, header), limits, outage, history);
     }
 
     @SuppressWarnings("unchecked")

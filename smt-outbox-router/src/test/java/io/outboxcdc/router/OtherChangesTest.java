@@ -1,6 +1,7 @@
 package io.outboxcdc.router;
 
 import io.outboxcdc.router.internal.decode.DropRule;
+import io.outboxcdc.router.internal.decode.SignalTables;
 import io.outboxcdc.router.internal.model.DeadLetterReason;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -207,5 +208,18 @@ class OtherChangesTest {
 
     private static SourceRecord record(@Nullable Schema schema, Object value) {
         return new SourceRecord(Map.of(), Map.of(), "topic", null, null, null, schema, value);
+    }
+
+    @Test
+    void onlyASignalTableThatIsNoOutboxPassesThrough() {
+        SignalTables.register(
+                Map.of("topic.prefix", "pg", "signal.data.collection", "public.commands, public.misnamed"));
+        RouterUnderTest everyTable = RouterUnderTest.with();
+        SourceRecord signal = aRow().table("commands").without("payload").record();
+
+        assertThat(everyTable.router.apply(signal)).isSameAs(signal);
+        assertThat(everyTable.route(aRow().table("misnamed")).topic()).isEqualTo("outbox.event.Order");
+        assertThatThrownBy(() -> everyTable.apply(aRow().table("orders").without("payload")))
+                .hasMessageContaining("transforms.<alias>.table.include.list");
     }
 }

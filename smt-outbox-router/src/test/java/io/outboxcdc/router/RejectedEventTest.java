@@ -2,6 +2,7 @@ package io.outboxcdc.router;
 
 import io.outboxcdc.router.internal.output.GuardedChain;
 import io.outboxcdc.router.internal.output.OutputLimits;
+import io.outboxcdc.router.internal.output.RejectionHistory;
 import io.outboxcdc.router.internal.output.Stage;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -15,6 +16,7 @@ import java.io.EOFException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
@@ -192,6 +194,39 @@ class RejectedEventTest {
     }
 
     @Test
+    void redrivenEventsNeitherCountTowardTheLimitNorResetIt() {
+        ChainUnderTest setup = expanding().then(CAST);
+        setup.history = new RejectionHistory() {
+            @Override
+            public int countRedriven(List<Object> eventIds) {
+                return Collections.frequency(eventIds, "again");
+            }
+        };
+        GuardedChain chain = setup.build();
+
+        for (int round = 0; round < MAX_REJECTIONS; round++) {
+            reject(chain, 1);
+            reject(chain, aRow().with("id", "again"));
+        }
+
+        assertFails(chain, PAYLOAD, "TOO_MANY_REJECTIONS");
+    }
+
+    @Test
+    void releasedAndReplayedEventsNeverFailTheTask() {
+        ChainUnderTest releasing = new ChainUnderTest().then("Flatten$Value");
+        releasing.history = new RejectionHistory() {
+            @Override
+            public boolean isReleasing() {
+                return true;
+            }
+        };
+
+        reject(releasing.build(), aRow());
+        reject(expanding().then(CAST).build(), aRow().with("headers", "{\"outbox-replay\": \"r\"}"));
+    }
+
+    @Test
     void theLimitCanBeDisabled() {
         ChainUnderTest chain = new ChainUnderTest().then("Flatten$Value");
         chain.limits = new OutputLimits(1_048_576, 0);
@@ -235,6 +270,14 @@ class RejectedEventTest {
     private static void reject(GuardedChain chain, int events) {
         for (int i = 0; i < events; i++) {
             assertThat(send(chain, PAYLOAD).topic()).isEqualTo("outbox.dead-letter");
+        }
+    }
+
+    private static void reject(GuardedChain chain, OutboxRow row) {
+        for (int i = 0; i < 2 * MAX_REJECTIONS; i++) {
+            assertThat(reason(Objects.requireNonNull(
+                            chain.apply(row.with("payload", PAYLOAD).record()))))
+                    .isEqualTo("TRANSFORM_FAILED");
         }
     }
 

@@ -16,9 +16,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -309,5 +314,23 @@ class RowHeadersTest {
 
         assertThat(event.topic()).isEqualTo("outbox.event.Order");
         assertThat(router.counts.invalidTraces.sum()).isOne();
+    }
+
+    @Test
+    void theWireContractNamesTheHeadersThatAreDroppedInAnyCase() throws IOException {
+        String rule = Files.readAllLines(Path.of("../docs/reference/wire-contract.md")).stream()
+                .filter(line -> line.contains("reserved"))
+                .findFirst()
+                .orElseThrow();
+        List<String> names = Pattern.compile("`([^`]+)`")
+                .matcher(rule)
+                .results()
+                .map(name -> name.group(1))
+                .toList();
+
+        assertThat(names)
+                .contains("id", "eventType", "outbox.*", "__debezium.*")
+                .allSatisfy(name -> assertThat(headersOf("{\"" + name.toUpperCase(Locale.ROOT) + "\":\"m1\"}"))
+                        .isEmpty());
     }
 }

@@ -5,6 +5,7 @@ import io.outboxcdc.operations.redrive.LetterSource;
 import io.outboxcdc.operations.redrive.StagedLetters;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 import java.sql.SQLException;
 
@@ -25,6 +26,9 @@ final class DiscardLettersCommand extends LetterCommand {
     @Mixin
     private Confirmation confirmation = new Confirmation();
 
+    @Option(names = "--all-pipelines", description = "Discard even if other pipelines hold events of this outbox.")
+    private boolean allPipelines;
+
     @Override
     void validate() {
         selection.validate(true);
@@ -37,6 +41,9 @@ final class DiscardLettersCommand extends LetterCommand {
         output.put("discarded", 0);
         if (selected == 0) {
             return output.finish("nothing-to-do", 0);
+        }
+        if (!allPipelines) {
+            letters.requireNoOtherHoldingPipeline();
         }
         if (confirmation.isDryRun()) {
             output.say("Dry run: nothing was changed.");

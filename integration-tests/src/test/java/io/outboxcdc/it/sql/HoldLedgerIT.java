@@ -5,6 +5,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.sql.SQLException;
@@ -127,6 +128,37 @@ class HoldLedgerIT extends EachPostgresVersion {
 
             deliverUntil(worker, () -> worker.ids(ORDERS).equals(List.of("1", "2")));
             assertThat(worker.ids(LETTERS)).containsExactly("1", "b", "c");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "table.fields.additional.placement, tenant:header",
+        "table.field.event.payload, body",
+        "table.include.list, public.renamed"
+    })
+    void heldEventsAreReleasedUnderSettingsThatNoLongerFitTheirRows(String option, String value) throws Exception {
+        try (SimulatedWorker worker = holding()) {
+            worker.config.put("transforms.r." + option, value);
+            database.run("INSERT INTO outbox_hold_decision (event_id, source_lsn) VALUES ('1', '0/1')");
+            worker.restart();
+
+            deliverUntil(worker, () -> !worker.ids(ORDERS).isEmpty());
+
+            assertThat(worker.ids(ORDERS)).containsExactly("2");
+            assertThat(worker.kafka.get(1).value()).isEqualTo("{}");
+        }
+    }
+
+    @Test
+    void aMissingPrivilegeToKeepRowsShowsAtTheStart() throws Exception {
+        try (SimulatedWorker worker = holding()) {
+            assertThat(worker.disabled.labelled(Map.of())).isEmpty();
+            database.run("REVOKE EXECUTE ON FUNCTION outbox_keep_rows FROM outbox_cdc");
+
+            worker.restart();
+
+            assertThat(worker.disabled.labelled(Map.of())).isEqualTo(Map.of("outbox_safeguards_off", "KEPT_ROWS"));
         }
     }
 

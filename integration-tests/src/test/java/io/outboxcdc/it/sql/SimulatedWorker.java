@@ -5,6 +5,7 @@ import io.debezium.jdbc.JdbcConfiguration;
 import io.outboxcdc.router.OutboxRouter;
 import io.outboxcdc.router.internal.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
+import io.outboxcdc.router.internal.delivery.DisabledSafeguards;
 import io.outboxcdc.router.internal.hold.TaskGate;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -56,7 +57,8 @@ final class SimulatedWorker implements AutoCloseable {
     private final boolean exactlyOnce;
     private final OutboxRouter<SourceRecord> router = new OutboxRouter<>();
     private final List<SourceRecord> inFlight = new ArrayList<>();
-    private TaskGate gate = new TaskGate();
+    final DisabledSafeguards disabled = new DisabledSafeguards();
+    private TaskGate gate = new TaskGate(disabled);
     private Map<String, ?> stored = Map.of();
     private Map<String, ?> acknowledged = Map.of();
     private int read;
@@ -79,7 +81,7 @@ final class SimulatedWorker implements AutoCloseable {
     /** Loses what Kafka has not acknowledged, and starts a new task. */
     void restart() {
         gate.stop();
-        gate = new TaskGate();
+        gate = new TaskGate(disabled);
         inFlight.clear();
         acknowledged = stored;
         router.configure(

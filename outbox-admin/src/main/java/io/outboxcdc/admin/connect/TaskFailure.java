@@ -1,5 +1,7 @@
 package io.outboxcdc.admin.connect;
 
+import io.outboxcdc.sql.internal.task.TaskCode;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,7 @@ public record TaskFailure(String cause, boolean retriable) {
                     "RecordTooLargeException",
                     COLLISION,
                     "PostgreSQL cannot send a row",
+                    "was updated, but only inserts are published",
                     "SerializationException",
                     "SchemaBuilderException",
                     "org\\.apache\\.kafka\\.connect\\.errors\\.DataException",
@@ -64,14 +67,12 @@ public record TaskFailure(String cause, boolean retriable) {
     public static Optional<TaskFailure> of(String trace) {
         Optional<String> coded = TraceRedaction.coded(trace);
         if (coded.isPresent()) {
-            return Optional.of(new TaskFailure(coded.get(), false));
+            return Optional.of(new TaskFailure(coded.get(), isPassing(coded.get())));
         }
         return causes(trace).stream()
                 .reduce((outer, inner) -> inner)
                 .map(cause -> new TaskFailure(
-                        cause.contains(COLLISION) ? cause + COLLISION_FIX : cause,
-                        PERMANENT.stream()
-                                .noneMatch(pattern -> pattern.matcher(trace).find())));
+                        cause.contains(COLLISION) ? cause + COLLISION_FIX : cause, !isPermanent(trace)));
     }
 
     /** All exceptions of a trace, outermost first, without secrets or row data. */
@@ -85,5 +86,17 @@ public record TaskFailure(String cause, boolean retriable) {
                 .filter(fix -> Pattern.compile(fix.getKey()).matcher(cause).find())
                 .map(Map.Entry::getValue)
                 .findFirst();
+    }
+
+    /** {@code STREAM_FAILED} quotes any SQL error, including that of a lost slot. */
+    private static boolean isPassing(String message) {
+        return TaskCode.of(message)
+                .filter(code -> code.kind() == TaskCode.Kind.PASSING)
+                .filter(code -> code != TaskCode.STREAM_FAILED || !isPermanent(message))
+                .isPresent();
+    }
+
+    private static boolean isPermanent(String trace) {
+        return PERMANENT.stream().anyMatch(pattern -> pattern.matcher(trace).find());
     }
 }

@@ -1,7 +1,10 @@
 package io.outboxcdc.admin.connect;
 
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
@@ -152,6 +155,25 @@ class TaskFailureTest {
             assertThat(TaskFailure.of(trace)).contains(new TaskFailure(message + "***", false));
             assertThat(TaskFailure.causes(trace)).contains(message + "***");
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(TaskCode.class)
+    void theKindOfACodeDecidesWhetherItIsRetried(TaskCode code) {
+        String trace = "org.apache.kafka.connect.errors.ConnectException: " + code.message("It failed.") + FRAME;
+
+        assertThat(TaskFailure.of(trace).orElseThrow().retriable()).isEqualTo(code.kind() == TaskCode.Kind.PASSING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ROW_NOT_KEPT: PostgreSQL is unavailable, true",
+        "STREAM_FAILED: can no longer get changes from replication slot, false",
+        "OF_A_NEWER_PLUGIN: failed, false"
+    })
+    void anOutageIsRetriedButNotALostSlotOrAnUnknownCode(String message, boolean retriable) {
+        assertThat(TaskFailure.of("io.outboxcdc.router.Failure: " + message + FRAME))
+                .contains(new TaskFailure(message, retriable));
     }
 
     private static String cause(String trace) {

@@ -2,9 +2,14 @@ package io.outboxcdc.operations.redrive;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.HoldTables;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
 
 import java.sql.SQLException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Letters that hold their aggregate. The publisher recognizes a redrive by its id and key, and must be told of any other resolution. */
@@ -29,6 +34,10 @@ record HeldLetters(LetterSource source, HoldTables holds) {
                     SELECT FROM %s AS waiting WHERE (waiting.event_id, waiting.aggregate_id) = (plan.event, plan.aggregate_id))) AS key (moved)
             WHERE (moved OR event_id <> event) AND (target, event) IN (%s)""";
 
+    private static final String HOLDING_SLOTS = """
+            SELECT slot_name FROM %s AS reader WHERE slot_name IN (SELECT slot_name FROM pg_replication_slots)
+                OR EXISTS (SELECT FROM %s AS waiting WHERE waiting.slot_name = reader.slot_name AND reason IS NOT NULL)""";
+
     static HeldLetters of(LetterSource source) throws SQLException {
         return new HeldLetters(
                 source,
@@ -44,6 +53,22 @@ record HeldLetters(LetterSource source, HoldTables holds) {
                 .map(outbox ->
                         " OR " + HOLDS.formatted(Sql.related(outbox, "waiting").sql()))
                 .collect(Collectors.joining("", "false", ""));
+    }
+
+    /** The slots of other pipelines that hold on these outboxes. One that lags has not stored its hold yet, so all of them count. */
+    Set<String> otherPipelines() throws SQLException {
+        Set<String> slots = new TreeSet<>();
+        for (TableId outbox : holds.outboxes()) {
+            Sql.texts(
+                            source.connection(),
+                            HOLDING_SLOTS.formatted(
+                                    Sql.related(outbox, "hold_reader").sql(),
+                                    Sql.related(outbox, "waiting").sql()))
+                    .forEach(slot -> slots.add(Shard.of(slot).base()));
+        }
+        Optional<String> own = source.outbox().connector().flatMap(Pipeline::slot);
+        own.ifPresent(slot -> slots.remove(Shard.of(slot).base()));
+        return own.isEmpty() && slots.size() == 1 ? Set.of() : slots;
     }
 
     /** {@code events} is a query for {@code (target, event)}. */

@@ -13,6 +13,14 @@ final class JournalTable {
 
     private static final String CREATE = Sql.script("runtime/dead_letter_journal.sql");
 
+    /** The roles that the scripts let keep rows, and else the connector's login, as configured or as connected. */
+    private static final String GRANT_IDS = """
+            SELECT format('GRANT SELECT (event_id) ON %s TO %I', journal, rolname) FROM pg_roles, CAST(? AS regclass) AS journal,
+                LATERAL (SELECT oid IN (SELECT grantee FROM pg_proc, aclexplode(proacl) WHERE pg_proc.oid = to_regprocedure(?))) AS known (scripts)
+            WHERE NOT has_column_privilege(oid, journal, 'event_id', 'SELECT') AND (scripts OR rolname = ? OR oid IN (
+                SELECT usesysid FROM pg_stat_activity JOIN pg_replication_slots ON active_pid = pid WHERE slot_name = ?))
+            ORDER BY scripts DESC, rolname""";
+
     private JournalTable() {}
 
     static TableId ensure(LetterSource source, TableId outbox) throws SQLException {
@@ -27,5 +35,21 @@ final class JournalTable {
             }
         }
         return table;
+    }
+
+    /** Lets the connector recognize redriven events, whose rejection must not count toward {@code max.consecutive.rejections}. */
+    static void shareIds(LetterSource source, TableId outbox, TableId journal) throws SQLException {
+        Object[] values = {
+            journal.sql(),
+            Sql.related(outbox, "keep_rows").sql() + "(text[])",
+            source.outbox().pipeline().settings().text("database.user").orElse(""),
+            source.outbox().pipeline().slot().orElse("")
+        };
+        for (String grant : Sql.texts(source.connection(), GRANT_IDS, values)) {
+            // A login that has just inherited the privilege gets none of its own, which would block DROP ROLE.
+            if (Sql.texts(source.connection(), GRANT_IDS, values).contains(grant)) {
+                source.execute(grant);
+            }
+        }
     }
 }

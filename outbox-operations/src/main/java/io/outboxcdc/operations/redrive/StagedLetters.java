@@ -8,6 +8,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.kafka.RecordText;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.OperationException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.SQLException;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
@@ -81,6 +83,17 @@ public final class StagedLetters {
         return load(selection, (letter, row) -> "");
     }
 
+    /** The journal, the kept rows and the hold decisions belong to the outbox, so a discard cannot be limited to one of its pipelines. */
+    public void requireNoOtherHoldingPipeline() throws SQLException {
+        Set<String> others = HeldLetters.of(source).otherPipelines();
+        if (!others.isEmpty()) {
+            throw new OperationException(
+                    "SHARED_OUTBOX: A discard applies to every pipeline of this outbox, so it would also release the events held for slot "
+                            + String.join(", ", others)
+                            + ". Pass --all-pipelines to accept that. Nothing was changed.");
+        }
+    }
+
     /** Resolves the selected letters without publishing their events. */
     public void applyDiscard() throws SQLException {
         source.connection().setAutoCommit(false);
@@ -97,6 +110,7 @@ public final class StagedLetters {
             source.execute(
                     "INSERT INTO %1$s (%2$s) SELECT %2$s FROM letter WHERE target = %3$s ON CONFLICT DO NOTHING; ANALYZE %1$s"
                             .formatted(journal.sql(), COLUMNS, target));
+            JournalTable.shareIds(source, outbox, journal);
             journals.add(journal);
             Optional<KeptRows> kept =
                     KeptRows.of(source.connection(), outbox, source.outbox().connector());

@@ -20,12 +20,14 @@ public final class StartErrors {
     public static RuntimeException retriableIfDisconnected(RuntimeException error) {
         boolean disconnected = Stream.<Throwable>iterate(error, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
-                .anyMatch(cause -> cause instanceof SQLException sql
-                        && DISCONNECTED
-                                .matcher(String.valueOf(sql.getSQLState()))
-                                .matches());
+                .anyMatch(cause -> cause instanceof SQLException sql && isDisconnected(sql));
         return disconnected && !(error instanceof RetriableException)
                 ? new RetriableException("The database became unavailable while the task started.", error)
                 : error;
+    }
+
+    private static boolean isDisconnected(SQLException error) {
+        return DISCONNECTED.matcher(String.valueOf(error.getSQLState())).matches()
+                || String.valueOf(error.getMessage()).contains("not currently accepting connections");
     }
 }

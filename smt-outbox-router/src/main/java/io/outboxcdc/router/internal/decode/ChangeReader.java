@@ -10,6 +10,7 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.Optional;
 
 /** Tells what a record is. Pure but for the memory of schemas already seen; thread-safe. */
@@ -71,7 +72,21 @@ public final class ChangeReader {
                     + " instead of a Struct. Put the router before transforms that convert records.");
         }
         Envelope envelope = envelope(change.schema());
-        return isOutbox(envelope, change) ? ofOutbox(record, envelope, change) : NOT_OURS;
+        return isOutbox(envelope, change) && !envelope.isSignal(change, settings.columns())
+                ? ofOutbox(record, envelope, change)
+                : NOT_OURS;
+    }
+
+    /**
+     * Reads an insert that was held. It remains an event even if its table or columns no longer match the settings.
+     *
+     * @param heldWith the column settings at that time, if they are known
+     */
+    public OutboxEvent readHeld(ConnectRecord<?> record, Optional<Settings.Columns> heldWith) {
+        Struct change = (Struct) record.value();
+        Envelope envelope = envelope(change.schema());
+        Struct row = Objects.requireNonNull(envelope.after(change));
+        return new OutboxEvent(envelope.heldOutbox(row, settings.columns(), heldWith), row, envelope, change);
     }
 
     private Change message(ConnectRecord<?> record) {

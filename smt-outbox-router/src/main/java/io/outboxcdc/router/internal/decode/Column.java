@@ -14,6 +14,11 @@ public final class Column {
     private final Field field;
     private final boolean hasDefault;
 
+    /** Stands for a column that a held row lacks, or has with an unusable type. Its value is always null. */
+    static Column absent(String name) {
+        return new Column(new Field(name, -1, Schema.OPTIONAL_STRING_SCHEMA));
+    }
+
     Column(Field field) {
         this.field = field;
         this.hasDefault = field.schema().defaultValue() != null;
@@ -21,6 +26,10 @@ public final class Column {
 
     public String name() {
         return field.name();
+    }
+
+    public boolean isAbsent() {
+        return field.index() < 0;
     }
 
     boolean hasDroppedType() {
@@ -36,6 +45,9 @@ public final class Column {
      * {@code DEFAULT now()} the connector reports 1970.
      */
     public @Nullable Object of(Struct row) {
+        if (isAbsent()) {
+            return null;
+        }
         return hasDefault ? row.getWithoutDefault(field.name()) : row.get(field);
     }
 }

@@ -136,6 +136,29 @@ public final class Envelope {
         return known;
     }
 
+    OutboxTable heldOutbox(Struct row, Settings.Columns current, Optional<Settings.Columns> heldWith) {
+        OutboxTable known = outbox;
+        if (known == null) {
+            known = OutboxTableReader.ifFits(row.schema(), current)
+                    .or(() -> heldWith.flatMap(earlier -> OutboxTableReader.ifFits(row.schema(), earlier)))
+                    .orElseGet(() -> OutboxTableReader.readPartly(row.schema(), current));
+            outbox = known;
+        }
+        return known;
+    }
+
+    /** Whether the change is of Debezium's signal table. A table that can be read as an outbox never is. */
+    boolean isSignal(Struct change, Settings.Columns columns) {
+        if (outbox != null || after == null) {
+            return false;
+        }
+        Schema rows = after.schema();
+        return table(change)
+                        .filter(name -> SignalTables.includes(connector(change).orElse(""), name, rows))
+                        .isPresent()
+                && OutboxTableReader.ifFits(rows, columns).isEmpty();
+    }
+
     private @Nullable Struct source(Struct change) {
         return source == null ? null : (Struct) source.of(change);
     }

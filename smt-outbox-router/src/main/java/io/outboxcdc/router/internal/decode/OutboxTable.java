@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param placedHeaders the columns that become headers as they are
  * @param envelope      what holds the payload, if columns are placed beside it
  * @param partition     the column that names the record's partition
- * @param untyped       the columns in use whose type was dropped
+ * @param untyped       the columns in use whose type was dropped, or that a held row lacks
  */
 public record OutboxTable(
         List<Column> all,

@@ -35,24 +35,36 @@ final class OutboxTableReader {
     /** @throws DataException if the table cannot be an outbox under these settings: the task has to stop */
     static OutboxTable read(Schema rows, Settings.Columns names, String tableName) {
         OutboxTableReader reader = new OutboxTableReader(rows);
-        Optional<OutboxTable> table = reader.table(names);
-        if (table.isEmpty() || !reader.problems.isEmpty()) {
+        OutboxTable table = reader.table(names);
+        if (!reader.problems.isEmpty()) {
             throw new DataException("Table " + tableName + " cannot be read as an outbox: "
                     + String.join("; ", reader.problems) + ". Columns found: "
                     + rows.fields().stream().map(Field::name).collect(Collectors.joining(", "))
                     + ". Fix the option, or add the column to the table and the publication's column list. If this table"
-                    + " is not an outbox, set " + RouterOption.TABLES.key + ". If the column's type was dropped, use"
+                    + " is not an outbox, list the outboxes in the router's own transforms.<alias>."
+                    + RouterOption.TABLES.key + ". If the column's type was dropped, use"
                     + " OutboxConnector or add DroppedTypeConverter to converters.");
         }
-        return table.get();
+        return table;
     }
 
-    private Optional<OutboxTable> table(Settings.Columns names) {
-        Optional<Column> id = required(RouterOption.EVENT_ID, List.of(names.id()));
-        Optional<Column> key = required(RouterOption.EVENT_KEY, names.key());
-        Optional<Column> type = required(RouterOption.ROUTE_BY, names.aggregateType());
-        Optional<Column> payload = required(RouterOption.PAYLOAD, List.of(names.payload()));
-        type.ifPresent(column -> mustBe(RouterOption.ROUTE_BY, column, EnumSet.of(Schema.Type.STRING), "text"));
+    static Optional<OutboxTable> ifFits(Schema rows, Settings.Columns names) {
+        OutboxTableReader reader = new OutboxTableReader(rows);
+        OutboxTable table = reader.table(names);
+        return reader.problems.isEmpty() ? Optional.of(table) : Optional.empty();
+    }
+
+    /** Omits the missing columns that an event can do without. Any other mismatch makes each row a dead letter. */
+    static OutboxTable readPartly(Schema rows, Settings.Columns names) {
+        return new OutboxTableReader(rows).table(names);
+    }
+
+    private OutboxTable table(Settings.Columns names) {
+        Column id = essential(RouterOption.EVENT_ID, List.of(names.id()));
+        Column key = essential(RouterOption.EVENT_KEY, names.key());
+        Column type = essential(RouterOption.ROUTE_BY, names.aggregateType());
+        Column payload = essential(RouterOption.PAYLOAD, List.of(names.payload()));
+        mustBe(RouterOption.ROUTE_BY, type, EnumSet.of(Schema.Type.STRING), "text");
 
         Optional<Column> eventType =
                 names.eventType().isEmpty() ? Optional.empty() : required(RouterOption.EVENT_TYPE, names.eventType());
@@ -68,16 +80,13 @@ final class OutboxTableReader {
         Optional<PayloadEnvelope> envelope = envelope(names);
         Optional<Column> partition = partition(names);
 
-        if (id.isEmpty() || key.isEmpty() || type.isEmpty() || payload.isEmpty()) {
-            return Optional.empty();
-        }
         List<Column> all = rows.fields().stream().map(Column::new).toList();
-        return Optional.of(new OutboxTable(
+        return new OutboxTable(
                 all,
-                id.get(),
-                key.get(),
-                type.get(),
-                payload.get(),
+                id,
+                key,
+                type,
+                payload,
                 eventType,
                 headers,
                 timestamp,
@@ -85,7 +94,7 @@ final class OutboxTableReader {
                 placedHeaders,
                 envelope,
                 partition,
-                List.copyOf(untyped)));
+                List.copyOf(untyped));
     }
 
     private Optional<Column> placed(Placement placement, Settings.Columns names) {
@@ -130,6 +139,16 @@ final class OutboxTableReader {
         return format.map(known -> new OutboxTable.TimeColumn(column, known));
     }
 
+    private Column essential(RouterOption option, List<String> names) {
+        return required(option, names).orElseGet(() -> unusable(names.get(0)));
+    }
+
+    private Column unusable(String name) {
+        Column absent = Column.absent(name);
+        untyped.add(absent);
+        return absent;
+    }
+
     private Optional<Column> required(RouterOption option, List<String> names) {
         Optional<Column> column =
                 names.stream().flatMap(name -> find(name).stream()).findFirst();
@@ -148,6 +167,7 @@ final class OutboxTableReader {
     private void mustBe(RouterOption option, Column column, Set<Schema.Type> types, String wanted) {
         Schema schema = column.schema();
         if (!types.contains(schema.type()) && !column.hasDroppedType()) {
+            unusable(column.name());
             problems.add("column " + column.name() + " (" + option.key + ") comes as " + schema.type()
                     + (schema.name() == null ? "" : " " + schema.name()) + " and must be " + wanted);
         }

@@ -3,8 +3,8 @@ package io.outboxcdc.router.internal.delivery;
 import io.outboxcdc.router.internal.PrivateFields;
 import io.outboxcdc.router.internal.output.Converters;
 import io.outboxcdc.router.internal.output.GuardedChain;
-import io.outboxcdc.router.internal.output.OutputLimits;
 import io.outboxcdc.router.internal.output.Stage;
+import io.outboxcdc.sql.internal.task.Safeguard;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -13,8 +13,6 @@ import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.storage.HeaderConverter;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -23,10 +21,10 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 import static io.outboxcdc.router.internal.PrivateFields.read;
@@ -34,7 +32,6 @@ import static io.outboxcdc.router.internal.PrivateFields.read;
 /** Puts a {@link GuardedChain} in the place of a task's transforms and converters. From 4.1, Connect wraps each in a {@code Plugin}. */
 final class ChainInstaller {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ChainInstaller.class);
     private static final String ROUTER = "io.outboxcdc.router.OutboxRouter";
     private static final Set<String> ACCEPT_EVERYTHING = Set.of(
             "io.outboxcdc.router.OutboxConverter",
@@ -64,19 +61,12 @@ final class ChainInstaller {
 
     private ChainInstaller() {}
 
-    /** Empty if nothing after the router can reject a record, or if the runtime differs: a rejection then fails the task. */
-    static Optional<GuardedChain> install(WorkerTaskAccess worker, Map<String, String> settings, OutputLimits limits) {
-        try {
-            return replace(worker, settings.getOrDefault("transforms", ""), limits);
-        } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn(
-                    "Cannot access the task's converters in this runtime ({}). A record that they or a transform reject fails the task.",
-                    e.toString());
-            return Optional.empty();
-        }
-    }
-
-    private static Optional<GuardedChain> replace(WorkerTaskAccess worker, String transforms, OutputLimits limits)
+    /** Empty if nothing after the router can reject a record. Throws if the runtime differs. */
+    static Optional<GuardedChain> install(
+            WorkerTaskAccess worker,
+            String transforms,
+            DisabledSafeguards disabled,
+            BiFunction<List<Stage>, Converters, GuardedChain> chains)
             throws ReflectiveOperationException {
         Object connectChain = read(worker.workerTask(), "transformationChain");
         List<?> all = (List<?>) read(connectChain, "transformationStages");
@@ -86,7 +76,8 @@ final class ChainInstaller {
         for (int i = 0; i < all.size(); i++) {
             Stage stage = stage(
                     all.get(i),
-                    aliases.length == all.size() ? "transforms." + aliases[i].strip() : "transform " + (i + 1));
+                    aliases.length == all.size() ? "transforms." + aliases[i].strip() : "transform " + (i + 1),
+                    disabled);
             if (stages.isEmpty() && !stage.router()) {
                 kept.add(all.get(i));
             } else {
@@ -105,7 +96,7 @@ final class ChainInstaller {
         }
         Converters converters =
                 new Converters((Converter) key.plugin, (Converter) value.plugin, (HeaderConverter) header.plugin);
-        GuardedChain chain = new GuardedChain(stages, converters, limits, worker::pause);
+        GuardedChain chain = chains.apply(stages, converters);
         kept.add(stageLike(
                 all.get(0),
                 delegate(Transformation.class, chain, "apply", record -> chain.apply((SourceRecord) record))));
@@ -117,12 +108,16 @@ final class ChainInstaller {
         return Optional.of(chain);
     }
 
-    private static Stage stage(Object stage, String name) throws ReflectiveOperationException {
+    private static Stage stage(Object stage, String name, DisabledSafeguards disabled)
+            throws ReflectiveOperationException {
         Class<?> type = Slot.of(stage, "transformation").plugin.getClass();
         Method apply = stage.getClass().getMethod("apply", ConnectRecord.class);
         // A router from another copy of the plugin cannot see this chain.
         boolean router =
                 type.getName().equals(ROUTER) && Objects.equals(type.getClassLoader(), Stage.class.getClassLoader());
+        if (!router && type.getName().equals(ROUTER)) {
+            disabled.add(Safeguard.OUTPUT_GUARD, name + " is from another copy of the plugin");
+        }
         return new Stage(name, router, record -> apply(apply, stage, record), (AutoCloseable) stage);
     }
 

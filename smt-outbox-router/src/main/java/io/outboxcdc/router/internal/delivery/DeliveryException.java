@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.delivery;
 
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /** Why the task cannot make progress. It has no cause, because tools show the innermost exception of a trace. */
@@ -7,7 +8,7 @@ final class DeliveryException extends ConnectException {
 
     private static final long serialVersionUID = 1L;
 
-    DeliveryException(String message) {
-        super(message);
+    DeliveryException(TaskCode code, String message) {
+        super(code.message(message));
     }
 }

@@ -1,9 +1,13 @@
 package io.outboxcdc.router.internal.delivery;
 
 import io.outboxcdc.router.internal.output.GuardedChain;
+import io.outboxcdc.router.internal.output.OutageWait;
 import io.outboxcdc.router.internal.output.OutputLimits;
+import io.outboxcdc.router.internal.output.RejectionHistory;
 import io.outboxcdc.router.internal.topic.KafkaTopicCatalog;
 import io.outboxcdc.router.internal.topic.TopicCatalog;
+import io.outboxcdc.sql.internal.task.Safeguard;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.producer.Producer;
@@ -31,12 +35,21 @@ public final class DeliveryGuard {
 
     private final PendingWrites pending = new PendingWrites();
     private final Admin admin;
-    private final TopicCatalog catalog;
+    private final KafkaTopicCatalog catalog;
+    private final DisabledSafeguards disabled;
+    private final boolean transactional;
     private final GuardedProducer producer;
     private final ScheduledExecutorService watchdog;
     private Optional<GuardedChain> chain = Optional.empty();
+    private Optional<OutageWait> outageWait = Optional.empty();
 
-    private DeliveryGuard(Producer<byte[], byte[]> original, AbstractConfig config, Optional<String> offsetsTopic) {
+    private DeliveryGuard(
+            Producer<byte[], byte[]> original,
+            AbstractConfig config,
+            Optional<String> offsetsTopic,
+            DisabledSafeguards disabled) {
+        this.disabled = disabled;
+        transactional = offsetsTopic.isPresent();
         String name = config.getString(ProducerConfig.CLIENT_ID_CONFIG) + "-guard";
         // The producer's settings reach the same cluster as the same principal.
         Map<String, Object> settings = new HashMap<>(config.originals());
@@ -54,21 +67,28 @@ public final class DeliveryGuard {
         });
     }
 
-    /** In a runtime whose producer is inaccessible, throws if {@link GuardOption} requires the guard, and otherwise returns empty. */
+    /**
+     * Resolves every private member of Connect that the guard needs. If one is missing, throws if {@link GuardOption} requires the guard,
+     * and otherwise reports what is off. Empty if the producer is inaccessible.
+     */
     public static Optional<DeliveryGuard> install(
-            SourceTask task, SourceTaskContext context, Map<String, String> settings) {
+            SourceTask task,
+            SourceTaskContext context,
+            Map<String, String> settings,
+            RejectionHistory history,
+            DisabledSafeguards disabled) {
         boolean required = GuardOption.isRequired(settings);
         DeliveryGuard guard = null;
         try {
             WorkerTaskAccess worker = WorkerTaskAccess.of(task, context);
             Optional<String> offsetsTopic = worker.transactionalOffsetsTopic();
-            guard = new DeliveryGuard(worker.producer(), worker.producerConfig(), offsetsTopic);
+            guard = new DeliveryGuard(worker.producer(), worker.producerConfig(), offsetsTopic, disabled);
             guard.watch(offsetsTopic);
             OutputLimits limits = new OutputLimits(
                     worker.producerConfig().getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
                     GuardOption.maxRejections(settings));
             worker.replaceProducer(guard.producer.proxy(guard::close));
-            guard.chain = ChainInstaller.install(worker, settings, limits);
+            guard.installOutput(worker, settings, limits, history);
             return Optional.of(guard);
         } catch (ReflectiveOperationException
                 | InaccessibleObjectException
@@ -81,7 +101,8 @@ public final class DeliveryGuard {
             }
             if (required) {
                 throw new DeliveryException(
-                        "DELIVERY_GUARD_UNAVAILABLE: Cannot access the task's producer in this runtime (" + e
+                        TaskCode.DELIVERY_GUARD_UNAVAILABLE,
+                        "Cannot access the task's producer in this runtime (" + e
                                 + "). Use Apache Kafka Connect 3.7 to 4.3. To run without stall detection instead, set the Kafka feature"
                                 + " transaction.version=1 and the connector option " + GuardOption.NAME + "=false.");
             }
@@ -103,6 +124,51 @@ public final class DeliveryGuard {
         producer.throwIfStalled();
         chain.ifPresent(GuardedChain::throwIfFailed);
         TopicCatalog.bind(catalog);
+        if (catalog.wasDenied()) {
+            disabled.add(Safeguard.TOPIC_LIMITS, "Kafka denies access");
+        }
+    }
+
+    public boolean isTransactional() {
+        return transactional;
+    }
+
+    public Optional<OutageWait> outageWait() {
+        return outageWait;
+    }
+
+    /** Runs the action on the task's thread before each Kafka transaction commits. */
+    public void beforeCommit(Runnable action) {
+        producer.beforeCommit(action);
+    }
+
+    private void installOutput(
+            WorkerTaskAccess worker, Map<String, String> settings, OutputLimits limits, RejectionHistory history) {
+        try {
+            outageWait = Optional.of(worker.outageWait(transactional));
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            unavailable(Safeguard.OUTAGE_WAIT, e, settings);
+        }
+        try {
+            chain = ChainInstaller.install(
+                    worker,
+                    settings.getOrDefault("transforms", ""),
+                    disabled,
+                    (stages, converters) ->
+                            new GuardedChain(stages, converters, limits, outageWait.orElse(delay -> false), history));
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            unavailable(Safeguard.OUTPUT_GUARD, e, settings);
+        }
+    }
+
+    private void unavailable(Safeguard safeguard, Exception cause, Map<String, String> settings) {
+        if (GuardOption.isRequired(settings)) {
+            throw new DeliveryException(
+                    TaskCode.DELIVERY_GUARD_UNAVAILABLE,
+                    "Cannot install %s in this runtime (%s). %s With %s=false the task runs, but %s."
+                            .formatted(safeguard, cause, safeguard.fix(), GuardOption.NAME, safeguard.consequence()));
+        }
+        disabled.add(safeguard, cause.toString());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // close() cancels it

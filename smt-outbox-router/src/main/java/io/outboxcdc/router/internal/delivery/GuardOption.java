@@ -1,12 +1,14 @@
 package io.outboxcdc.router.internal.delivery;
 
 import io.outboxcdc.router.internal.output.OutputLimits;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.config.ConfigDef;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 
-/** The connector options of the {@link DeliveryGuard}. */
+/** The options that the connector adds to Debezium's. */
 public final class GuardOption {
 
     static final String NAME = "delivery.guard.required";
@@ -28,7 +30,20 @@ public final class GuardOption {
                         ConfigDef.Range.atLeast(0),
                         ConfigDef.Importance.LOW,
                         "How many consecutive events the converters and the transforms after the router may reject before the task"
-                                + " fails. With 0, all of them become dead letters.");
+                                + " fails. With 0, all of them become dead letters.")
+                .define(
+                        TaskCode.Waits.OPTION,
+                        ConfigDef.Type.INT,
+                        (int) TaskCode.Waits.LIMIT.toMillis(),
+                        ConfigDef.Range.atLeast(0),
+                        ConfigDef.Importance.LOW,
+                        "How long the task retries a read-only server, a slot that is in use or a refused login before it fails."
+                                + " With 0, it retries without a limit, as it always does for an unreachable server.");
+    }
+
+    public static Duration waitLimit(Map<String, String> settings) {
+        return Duration.ofMillis((Integer)
+                Objects.requireNonNull(addTo(new ConfigDef()).parse(settings).get(TaskCode.Waits.OPTION)));
     }
 
     static int maxRejections(Map<String, String> settings) {

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.delivery;
 
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Future;
 
 /** Wraps the task's producer: commits only acknowledged records, counts pending writes, and names what Kafka rejects. */
@@ -25,12 +27,29 @@ final class GuardedProducer {
 
     private static final int LONGEST_ID = 64;
 
+    /** Any other method, which a later Kafka may add, could end a transaction and is guarded like a commit. */
+    private static final Set<String> NEVER_COMMIT = Set.of(
+            "initTransactions",
+            "beginTransaction",
+            "abortTransaction",
+            "flush",
+            "partitionsFor",
+            "metrics",
+            "clientInstanceId",
+            "registerMetricForSubscription",
+            "unregisterMetricFromSubscription",
+            "close",
+            "equals",
+            "hashCode",
+            "toString");
+
     private final Producer<byte[], byte[]> producer;
     private final PendingWrites pending;
     private final BatchLimit batchLimit;
     private final Optional<String> offsetsTopic;
     private volatile @Nullable DeliveryException stall;
     private volatile @Nullable DeliveryException rejection;
+    private volatile Runnable beforeCommit = () -> {};
 
     GuardedProducer(
             Producer<byte[], byte[]> producer,
@@ -60,6 +79,10 @@ final class GuardedProducer {
                 });
     }
 
+    void beforeCommit(Runnable action) {
+        beforeCommit = action;
+    }
+
     /** Fails the task from another thread. Closing the producer releases a blocked send or commit. */
     void fail(DeliveryException cause) {
         stall = cause;
@@ -78,10 +101,12 @@ final class GuardedProducer {
         if (method.getName().equals("send") && arguments.length == 2) {
             return send((ProducerRecord<byte[], byte[]>) arguments[0], (Callback) arguments[1]);
         }
-        if (method.getName().equals("commitTransaction")) {
-            commit();
-            return null;
-        }
+        return offsetsTopic.isEmpty() || NEVER_COMMIT.contains(method.getName())
+                ? forward(method, arguments)
+                : commit(method, arguments);
+    }
+
+    private @Nullable Object forward(Method method, Object[] arguments) throws Throwable {
         try {
             return method.invoke(producer, arguments);
         } catch (InvocationTargetException e) {
@@ -113,28 +138,29 @@ final class GuardedProducer {
      * The producer's I/O thread checks for unsent records and takes the next transactional request in two steps. With transaction
      * version 2, a send and a commit between the two let the commit overtake the record. After a flush there is nothing to overtake.
      */
-    private void commit() {
+    private @Nullable Object commit(Method method, Object[] arguments) throws Throwable {
+        beforeCommit.run();
         PendingWrites.Counter write = pending.start(offsetsTopic.orElseThrow());
         try {
             producer.flush();
             throwIfStalled();
-            producer.commitTransaction();
+            return forward(method, arguments);
         } finally {
             write.finish();
         }
     }
 
     private Exception explained(ProducerRecord<byte[], byte[]> record, Exception error) {
-        if (!(error instanceof RecordTooLargeException
-                || error instanceof RecordBatchTooLargeException
-                || error instanceof InvalidRecordException
-                || error instanceof InvalidTimestampException)) {
+        boolean tooLarge = error instanceof RecordTooLargeException || error instanceof RecordBatchTooLargeException;
+        if (!(tooLarge || error instanceof InvalidRecordException || error instanceof InvalidTimestampException)) {
             return error;
         }
-        DeliveryException explained = new DeliveryException("Kafka rejected " + name(record) + " for topic "
-                + record.topic() + " (" + error
-                + "). Relax the limit, or grant DescribeConfigs on the topic so that the"
-                + " router can dead-letter such rows. Then restart the task.");
+        DeliveryException explained = new DeliveryException(
+                tooLarge ? TaskCode.RECORD_TOO_LARGE_FOR_KAFKA : TaskCode.RECORD_REFUSED,
+                "Kafka rejected " + name(record) + " for topic "
+                        + record.topic() + " (" + error
+                        + "). Relax the limit, or grant DescribeConfigs on the topic so that the"
+                        + " router can dead-letter such rows. Then restart the task.");
         // The rest of a transaction is aborted with the same error.
         if (rejection == null && offsetsTopic.isPresent()) {
             rejection = explained;

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.delivery;
 
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,10 +22,10 @@ final class StallDetector {
     static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(StallDetector.class);
-    private static final int CHECKS_WHILE_MISSING = 3;
+    private static final int CHECKS_WHILE_MISSING = checksUntil(TaskCode.TOPIC_MISSING);
 
     /** Longer than the default {@code request.timeout.ms}, after which the producer replaces a dead connection. */
-    private static final int CHECKS_WHILE_AVAILABLE = 8;
+    private static final int CHECKS_WHILE_AVAILABLE = checksUntil(TaskCode.TOPIC_STALLED);
 
     private static final int CHECKS_BETWEEN_WARNINGS = 6;
 
@@ -50,14 +51,17 @@ final class StallDetector {
         List<String> missing = persisting(
                 missingFor, stalled.stream().filter(health.missing()::contains).toList(), CHECKS_WHILE_MISSING);
         if (!missing.isEmpty()) {
-            return Optional.of(new DeliveryException("Cannot write to " + missing + ": the topic does not exist."
-                    + " Restart the task; without topic.creation.* settings, create the topic first."));
+            return Optional.of(new DeliveryException(
+                    TaskCode.TOPIC_MISSING,
+                    "Cannot write to " + missing + ": the topic does not exist."
+                            + " Restart the task; without topic.creation.* settings, create the topic first."));
         }
         List<String> unanswered =
                 persisting(unansweredFor, health.available() ? stalled : Set.of(), CHECKS_WHILE_AVAILABLE);
         if (!unanswered.isEmpty()) {
             return Optional.of(
                     new DeliveryException(
+                            TaskCode.TOPIC_STALLED,
                             "Kafka is available but has acknowledged no write to " + unanswered
                                     + " for " + INTERVAL.toSeconds() * CHECKS_WHILE_AVAILABLE
                                     + " s. If a topic was deleted and recreated,"
@@ -73,5 +77,9 @@ final class StallDetector {
                 .filter(streak -> streak.getValue() >= checks)
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    private static int checksUntil(TaskCode failure) {
+        return (int) failure.failsAfter().orElseThrow().dividedBy(INTERVAL);
     }
 }

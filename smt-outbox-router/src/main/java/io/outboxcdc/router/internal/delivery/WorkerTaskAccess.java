@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.delivery;
 
+import io.outboxcdc.router.internal.output.OutageWait;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -8,7 +9,6 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -52,19 +52,32 @@ record WorkerTaskAccess(Object workerTask) {
     }
 
     /**
-     * Waits on the task's thread, and returns false if the task is stopping. It first commits the records that were sent, as Connect
-     * does for a paused task: their transaction would otherwise time out and fail the task.
+     * Resolves every member now, so that a missing one shows at the start. The wait first commits the records that were sent, as
+     * Connect does for a paused task: their transaction would otherwise time out and fail the task.
      */
-    boolean pause(Duration delay) throws ReflectiveOperationException, InterruptedException {
-        if (workerTask.getClass().getSimpleName().startsWith("ExactlyOnce")
-                && (Boolean) read(workerTask, "transactionOpen")) {
-            Object boundaries = read(workerTask, "transactionBoundaryManager");
-            Method commit = boundaries.getClass().getMethod("maybeCommitFinalTransaction");
-            commit.setAccessible(true);
-            commit.invoke(boundaries);
+    OutageWait outageWait(boolean transactional) throws ReflectiveOperationException {
+        CountDownLatch stopRequested = (CountDownLatch) read(workerTask, "stopRequestedLatch");
+        OutageWait sleep = delay -> !stopRequested.await(delay.toMillis(), TimeUnit.MILLISECONDS);
+        if (!transactional) {
+            return sleep;
         }
-        return !((CountDownLatch) read(workerTask, "stopRequestedLatch"))
-                .await(delay.toMillis(), TimeUnit.MILLISECONDS);
+        Field open = field(workerTask, "transactionOpen");
+        if (open.getType() != boolean.class) {
+            throw new NoSuchFieldException("boolean transactionOpen");
+        }
+        Object boundaries = read(workerTask, "transactionBoundaryManager");
+        Method commit = boundaries.getClass().getMethod("maybeCommitFinalTransaction");
+        commit.setAccessible(true);
+        return delay -> {
+            if (open.getBoolean(workerTask)) {
+                commit.invoke(boundaries);
+            }
+            return sleep.pause(delay);
+        };
+    }
+
+    long offsetFlushIntervalMillis() throws ReflectiveOperationException {
+        return ((AbstractConfig) read(workerTask, "workerConfig")).getLong("offset.flush.interval.ms");
     }
 
     AbstractConfig producerConfig() throws ReflectiveOperationException {

@@ -1,6 +1,8 @@
 package io.outboxcdc.router.internal.hold;
 
+import io.outboxcdc.router.internal.decode.OutboxEvent;
 import io.outboxcdc.router.internal.route.Verdict;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.errors.ConnectException;
 
@@ -28,11 +30,19 @@ public class EventGate {
         BOUND.remove();
     }
 
+    /** With {@code errors.tolerance=all} Connect skips a failed record. No later one may then move the offset past it. */
+    public void throwIfFailed() {}
+
+    /** The event in a record that was held. Its row may predate the router's settings, so the task has already read it. */
+    public Optional<OutboxEvent> released(ConnectRecord<?> record) {
+        return Optional.empty();
+    }
+
     /** With {@code hold}, whether a record may proceed. Otherwise the router drops it, and the task offers it again later. */
     public boolean admits(ConnectRecord<?> record) {
-        throw new ConnectException(
-                "HOLD_UNSUPPORTED: on.invalid.event=hold needs connector.class=io.outboxcdc.router.OutboxConnector."
-                        + " Change the class, or use dead-letter or fail.");
+        throw new ConnectException(TaskCode.HOLD_UNSUPPORTED.message(
+                "on.invalid.event=hold needs connector.class=io.outboxcdc.router.OutboxConnector."
+                        + " Change the class, or use dead-letter or fail."));
     }
 
     /** Connect applies the router again after a failed send. A record that already holds its aggregate must stay a letter. */

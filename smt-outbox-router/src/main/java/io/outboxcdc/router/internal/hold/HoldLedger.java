@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.hold;
 
+import io.outboxcdc.router.internal.config.Settings;
 import io.outboxcdc.router.internal.model.DeadLetterReason;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -7,7 +8,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -68,8 +69,8 @@ final class HoldLedger {
             page AS (SELECT entry, row_number() OVER w AS nth, sum(bytes) OVER w - bytes AS bytes_before FROM next WINDOW w AS (ORDER BY place, entry)),
             released AS (
                 UPDATE {held} AS held SET removed_step = ? + nth FROM page
-                WHERE held.entry = page.entry AND bytes_before < %2$s RETURNING nth, schema_id, change)
-            SELECT schema_id, change FROM released ORDER BY nth""".formatted(PAGE_ROWS, PAGE_BYTES);
+                WHERE held.entry = page.entry AND bytes_before < %2$s RETURNING nth, hold_key, aggregate_type, schema_id, change)
+            SELECT hold_key, aggregate_type, schema_id, change FROM released ORDER BY nth""".formatted(PAGE_ROWS, PAGE_BYTES);
 
     private static final String EMPTIED = """
             SELECT key, type FROM unnest(?::uuid[], ?::text[]) AS due (key, type) WHERE NOT EXISTS (
@@ -88,14 +89,17 @@ final class HoldLedger {
      * @param full whether more may be ready
      * @param emptied the aggregates that no longer have waiting events
      */
-    record Page(List<SourceRecord> records, boolean full, List<Aggregate> emptied) {}
+    record Page(List<Follower> followers, boolean full, List<Aggregate> emptied) {}
+
+    /** {@code columns} are the router's settings when the event was held; 0.3.0 did not store them. */
+    record Follower(SourceRecord record, Aggregate aggregate, Optional<Settings.Columns> columns, int bytes) {}
 
     private final HoldSession session;
     private final StoredSchemas schemas;
 
-    HoldLedger(HoldSession session) {
+    HoldLedger(HoldSession session, Settings.Columns columns) {
         this.session = session;
-        this.schemas = new StoredSchemas(session);
+        this.schemas = new StoredSchemas(session, columns);
     }
 
     static Aggregate aggregate(ResultSet row) throws SQLException {
@@ -134,36 +138,42 @@ final class HoldLedger {
         return session.write(() -> {
             boolean replaced;
             do {
-                replaced = !keys(REPLACE_LETTERS, keys, step, step).isEmpty();
+                replaced = !keys(session, REPLACE_LETTERS, keys, step, step).isEmpty();
             } while (replaced);
-            List<SourceRecord> records = new ArrayList<>();
-            long bytes = 0;
-            for (Map.Entry<String, byte[]> change : session.list(
-                    RELEASE, row -> Map.entry(row.getString(1), row.getBytes(2)), keys, keys, types, step)) {
-                records.add(StoredChange.read(
-                        change.getValue(), schemas.read(change.getKey()), position, System.currentTimeMillis()));
-                bytes += change.getValue().length;
-            }
+            List<Follower> followers = session.list(RELEASE, row -> follower(row, position), keys, keys, types, step);
+            long bytes = followers.stream().mapToLong(Follower::bytes).sum();
             return new Page(
-                    records,
-                    records.size() == PAGE_ROWS || bytes >= PAGE_BYTES,
+                    followers,
+                    followers.size() == PAGE_ROWS || bytes >= PAGE_BYTES,
                     session.list(EMPTIED, HoldLedger::aggregate, keys, types));
         });
+    }
+
+    private Follower follower(ResultSet row, SourceRecord position) throws SQLException {
+        StoredLayout layout = schemas.read(row.getString(3));
+        byte[] change = row.getBytes(4);
+        return new Follower(
+                StoredChange.read(change, layout.schema(), position, System.currentTimeMillis()),
+                aggregate(row),
+                layout.columns(),
+                change.length);
     }
 
     List<UUID> applyDecisions() throws SQLException {
         // The fence writes WAL, so it is taken only when there is work.
         boolean any = session.transaction(() -> session.exists(
                 "SELECT FROM {held} AS held," + DECIDED + "AND new_event_id IS DISTINCT FROM held.event_id"));
-        return any ? session.fenced(this::decide) : List.of();
+        return any ? session.fenced(() -> decide(session)) : List.of();
     }
 
     /** Applies the operator's decisions in the current transaction. */
-    List<UUID> decide() throws SQLException {
-        List<UUID> due = new ArrayList<>(
-                keys("DELETE FROM {held} AS held USING" + DECIDED + "AND new_event_id IS NULL RETURNING hold_key"));
-        due.addAll(keys("UPDATE {held} AS held SET event_id = new_event_id FROM" + DECIDED
-                + "AND new_event_id <> held.event_id RETURNING hold_key"));
+    static List<UUID> decide(HoldSession session) throws SQLException {
+        List<UUID> due = new ArrayList<>(keys(
+                session, "DELETE FROM {held} AS held USING" + DECIDED + "AND new_event_id IS NULL RETURNING hold_key"));
+        due.addAll(keys(
+                session,
+                "UPDATE {held} AS held SET event_id = new_event_id FROM" + DECIDED
+                        + "AND new_event_id <> held.event_id RETURNING hold_key"));
         return due;
     }
 
@@ -205,11 +215,12 @@ final class HoldLedger {
 
     private List<UUID> redriven(List<Arrival> arrivals) throws SQLException {
         return keys(
+                session,
                 REDRIVES + "SELECT hold_key FROM redrive",
                 texts(arrivals, arrival -> arrival.aggregate().key()));
     }
 
-    private List<UUID> keys(String sql, Object... parameters) throws SQLException {
+    private static List<UUID> keys(HoldSession session, String sql, Object... parameters) throws SQLException {
         return session.list(sql, row -> row.getObject(1, UUID.class), parameters);
     }
 

@@ -6,6 +6,7 @@ import io.outboxcdc.router.internal.config.RouterOption;
 import io.outboxcdc.router.internal.config.Settings;
 import io.outboxcdc.router.internal.topic.TopicCatalog;
 import io.outboxcdc.router.internal.validate.SettingsReader;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ public record HoldOptions(Map<String, String> config) {
             needs.add("a snapshot.mode that streams");
         }
         return needs.stream()
-                .map(need -> "HOLD_UNSUPPORTED: on.invalid.event=hold needs " + need + ".")
+                .map(need -> TaskCode.HOLD_UNSUPPORTED.message("on.invalid.event=hold needs " + need + "."))
                 .toList();
     }
 

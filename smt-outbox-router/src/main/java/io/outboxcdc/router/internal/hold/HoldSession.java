@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.hold;
 import io.outboxcdc.router.internal.continuity.Session;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
 import io.outboxcdc.router.internal.delivery.StreamErrors;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -45,13 +46,17 @@ final class HoldSession implements AutoCloseable {
         this.tables = tables;
     }
 
-    /** An outage restarts the stream. Any other error would recur at the same event. */
+    /** An outage restarts the stream, and an I/O error of the server may pass too. Any other error would recur at the same event. */
     static ConnectException failure(SQLException cause) {
-        return cause.getSQLState() == null || StreamErrors.isOutage(cause)
-                ? new RetriableException("Cannot update the held events.", cause)
-                : new ConnectException("HOLD_TABLES_UNUSABLE: "
-                        + String.valueOf(cause.getMessage()).lines().findFirst().orElse("") + " (SQLSTATE "
-                        + cause.getSQLState() + "). Apply sql/55_holds.sql again, and restart the task.");
+        if (StreamErrors.isOutage(cause)) {
+            return new RetriableException("Cannot update the held events.", cause);
+        }
+        String error = StreamErrors.describe(cause);
+        return new ConnectException(
+                cause.getSQLState().startsWith("58")
+                        ? TaskCode.STREAM_FAILED.message("Cannot update the held events: " + error + ".")
+                        : TaskCode.HOLD_TABLES_UNUSABLE.message(
+                                error + ". Apply sql/55_holds.sql again, and restart the task."));
     }
 
     void claimed(long firstStep, long version) {

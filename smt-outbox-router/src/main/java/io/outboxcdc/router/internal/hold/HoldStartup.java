@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.hold;
 import io.outboxcdc.router.internal.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.continuity.Session;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 
@@ -65,7 +66,8 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
             found = OutboxObjects.withHolds(catalog, settings);
             if (!found.isEmpty() && hasEntry(catalog, found.get(0), "slot_name = ?", "")) {
                 throw new ConnectException(
-                        "HOLDS_REMAIN: The polling relay holds aggregates of this outbox. Run it until they are released, then restart the task.");
+                        TaskCode.HOLDS_REMAIN.message(
+                                "The polling relay holds aggregates of this outbox. Run it until they are released, then restart the task."));
             }
             if (!holding
                     && HoldPosition.of(start.stored()).isEmpty()
@@ -77,18 +79,19 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
             if (!holding) {
                 return Optional.empty();
             }
-            throw new ConnectException(
-                    "HOLD_TABLES_MISSING: on.invalid.event=hold needs the table <outbox>_held. Apply sql/55_holds.sql."
+            throw new ConnectException(TaskCode.HOLD_TABLES_MISSING.message(
+                    "on.invalid.event=hold needs the table <outbox>_held. Apply sql/55_holds.sql."
                             + " The connector's role needs its grants, the outbox's owner must be a member of its owner,"
-                            + " and table.include.list must not match it.");
+                            + " and table.include.list must not match it."));
         }
         try (HoldSession session = new HoldSession(settings, found.get(0))) {
             Result result = session.transaction(() -> new HoldStartup(session, settings).align(start, sent));
             if (!holding && result.held().size() > 0) {
                 throw new ConnectException(
-                        "HOLDS_REMAIN: Slot " + settings.slot() + " holds the events of "
-                                + result.held().size()
-                                + " aggregates. Set the router's on.invalid.event back to hold until their dead letters are resolved.");
+                        TaskCode.HOLDS_REMAIN.message(
+                                "Slot " + settings.slot() + " holds the events of "
+                                        + result.held().size()
+                                        + " aggregates. Set the router's on.invalid.event back to hold until their dead letters are resolved."));
             }
             return holding ? Optional.of(result) : Optional.empty();
         }
@@ -131,7 +134,7 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
                 undone ? covered : stored.undoneAfter(),
                 undone ? first : stored.undoneBefore());
         session.claimed(first, version);
-        new HoldLedger(session).decide();
+        HoldLedger.decide(session);
         return new Result(session, first, finalStep, load());
     }
 
@@ -176,8 +179,8 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
                     "SELECT FROM {held} WHERE slot_name = ? AND greatest(added_step, removed_step) > ?",
                     former.name(),
                     former.committed())) {
-                throw new RetriableException("SHARD_CUTOVER_PENDING: the connector of slot " + former.name()
-                        + " is still committing held events.");
+                throw new RetriableException(TaskCode.SHARD_CUTOVER_PENDING.message(
+                        "the connector of slot " + former.name() + " is still committing held events."));
             }
             adopted += session.execute(
                     "UPDATE {held} SET slot_name = {slot} WHERE slot_name = ? AND " + OF_THIS_SHARD, former.name());

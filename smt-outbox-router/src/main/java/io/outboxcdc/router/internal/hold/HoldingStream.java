@@ -6,6 +6,7 @@ import io.outboxcdc.router.internal.decode.ChangeReader;
 import io.outboxcdc.router.internal.decode.Envelope;
 import io.outboxcdc.router.internal.route.Verdict;
 import io.outboxcdc.router.internal.tuning.IdentityRecord;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -14,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -36,7 +39,7 @@ final class HoldingStream {
     private final HoldSession session;
     private final HoldLedger ledger;
     private final HeldAggregates held;
-    private OfferedBatch batch = new OfferedBatch(List.of(), false);
+    private OfferedBatch batch = new OfferedBatch(List.of(), Map.of());
     private @Nullable SourceRecord lastRead;
     private @Nullable SQLException failure;
     private long step;
@@ -54,7 +57,7 @@ final class HoldingStream {
         reader = new ChangeReader(router);
         maxHeld = router.maxHeldAggregates();
         session = start.session();
-        ledger = new HoldLedger(session);
+        ledger = new HoldLedger(session, router.columns());
         held = start.held();
         step = start.firstStep();
         offeredStep = step;
@@ -83,7 +86,9 @@ final class HoldingStream {
 
     /** Returns false if the database is unavailable. The stream then restarts, and reads the record again. */
     boolean hold(ConnectRecord<?> record, Verdict.DeadLetter verdict) {
-        Optional<Aggregate> aggregate = Aggregate.of(verdict.event());
+        // A released event stays in its queue even if the key column has changed since.
+        Optional<Aggregate> aggregate =
+                batch.released(record).map(Arrival::aggregate).or(() -> Aggregate.of(verdict.event()));
         if (aggregate.isEmpty() || batch.verdict(record).isPresent()) {
             return true;
         }
@@ -97,9 +102,9 @@ final class HoldingStream {
                 return false;
             }
             throw new ConnectException(
-                    "HOLD_LIMIT: " + held.size() + " aggregates are held, and another event is invalid ("
+                    TaskCode.HOLD_LIMIT.message(held.size() + " aggregates are held, and another event is invalid ("
                             + verdict.reason() + "). Nothing is lost. Raise the router's " + RouterOption.MAX_HELD.key
-                            + ", then run outboxctl deadletters list.");
+                            + ", then run outboxctl deadletters list."));
         }
         List<Arrival> followers = batch.followersOf(letter, reader);
         try {
@@ -147,7 +152,7 @@ final class HoldingStream {
         }
         List<SourceRecord> records = stepped(read);
         if (held.size() == 0) {
-            return new OfferedBatch(records, false);
+            return new OfferedBatch(records, Map.of());
         }
         List<SourceRecord> flowing = new ArrayList<>();
         List<Arrival> followers = new ArrayList<>();
@@ -164,7 +169,7 @@ final class HoldingStream {
             held.addFollower(follower.aggregate());
             releaseFirst += held.isDue(follower.aggregate().key()) ? 2 : 0;
         }
-        return new OfferedBatch(flowing, false);
+        return new OfferedBatch(flowing, Map.of());
     }
 
     /** Released records carry the stream's latest offset, so that the stored one never moves back. */
@@ -175,10 +180,18 @@ final class HoldingStream {
         if (page.full()) {
             due.forEach(aggregate -> held.markDue(aggregate.key()));
         }
-        releaseFirst -= Math.max(1, page.records().size());
-        List<SourceRecord> records = stepped(page.records());
+        releaseFirst -= Math.max(1, page.followers().size());
+        List<SourceRecord> records = stepped(
+                page.followers().stream().map(HoldLedger.Follower::record).toList());
         writtenStep = step;
-        return new OfferedBatch(records, true);
+        Map<Long, Arrival> released = new HashMap<>();
+        for (int i = 0; i < records.size(); i++) {
+            HoldLedger.Follower follower = page.followers().get(i);
+            Arrival arrival = new Arrival(
+                    records.get(i), reader.readHeld(records.get(i), follower.columns()), follower.aggregate());
+            released.put(arrival.step(), arrival);
+        }
+        return new OfferedBatch(records, released);
     }
 
     private List<SourceRecord> stepped(List<SourceRecord> records) {

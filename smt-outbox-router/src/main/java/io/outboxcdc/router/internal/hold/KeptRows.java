@@ -3,14 +3,14 @@ package io.outboxcdc.router.internal.hold;
 import io.outboxcdc.router.internal.continuity.Session;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
 import io.outboxcdc.router.internal.decode.OutboxEvent;
+import io.outboxcdc.router.internal.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.delivery.StreamErrors;
 import io.outboxcdc.router.internal.model.DeadLetterReason;
 import io.outboxcdc.router.internal.route.Verdict;
+import io.outboxcdc.sql.internal.task.Safeguard;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,12 +18,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 
 /** Tells retention which rows dead letters need, before the slot can pass them. Does nothing for an outbox without our scripts. */
 final class KeptRows {
-
-    private static final Logger LOG = LoggerFactory.getLogger(KeptRows.class);
 
     /** Further complete letters of a batch share one commit before the next poll. */
     private static final int COMMITS_PER_BATCH = 50;
@@ -31,26 +28,30 @@ final class KeptRows {
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** Below Kafka's transaction timeout, so that the task fails with the cause. */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(50).toNanos();
-
     /** What the scripts assume until they are told otherwise. */
     private static final int USUAL_LETTER_LIMIT = 1_000_000;
 
+    private static final String LOCK_NOT_AVAILABLE = "55P03";
+
     private final StreamSettings settings;
     private final HoldOptions options;
+    private final DatabaseRetry retry;
+    private final DisabledSafeguards disabled;
     private int letterLimit;
     private boolean limitPending;
     private final Map<String, List<String>> pendingByTable = new HashMap<>();
+    private final Map<String, List<String>> uncommittedByTable = new HashMap<>();
     private @Nullable Session session;
     private List<OutboxObjects> outboxes = List.of();
     private int commits;
     private boolean replicate;
     private @Nullable SQLException failure;
-    private boolean warned;
+
     private long triedNanos;
 
-    KeptRows(StreamSettings settings, HoldOptions options) {
+    KeptRows(StreamSettings settings, HoldOptions options, DatabaseRetry retry, DisabledSafeguards disabled) {
+        this.retry = retry;
+        this.disabled = disabled;
         this.settings = settings;
         this.options = options;
     }
@@ -61,19 +62,55 @@ final class KeptRows {
 
     /** If the row is the event's only whole copy, returns only once it is kept. */
     void keep(Verdict.DeadLetter letter, boolean complete) {
-        OutboxEvent event = letter.event();
-        if (event.isMessage()) {
+        if (!add(letter.event(), pendingByTable)) {
             return;
         }
-        pendingByTable
-                .computeIfAbsent(event.source().tableOrUnknown(), table -> new ArrayList<>())
-                .add(Aggregate.text(event.id()));
         // Its size would not protect such a row after a failover, so the record must be as durable as the row.
         replicate |= letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE;
         if (isOnlyCopy(letter, complete)) {
-            flushOrFail();
+            retry.call("protect the row of an incomplete dead letter from retention", this::flushOrThrow);
         } else if (failure == null && commits++ < COMMITS_PER_BATCH) {
             flush();
+        }
+    }
+
+    /** For a complete letter in a Kafka transaction. If that is aborted, no entry is left without a letter. */
+    void keepAtCommit(Verdict.DeadLetter letter) {
+        add(letter.event(), uncommittedByTable);
+    }
+
+    void beforeCommit() {
+        uncommittedByTable.forEach((table, ids) -> pendingByTable
+                .computeIfAbsent(table, first -> new ArrayList<>())
+                .addAll(ids));
+        uncommittedByTable.clear();
+        if (failure == null && !pendingByTable.isEmpty()) {
+            flush();
+        }
+    }
+
+    private static boolean add(OutboxEvent event, Map<String, List<String>> idsByTable) {
+        return !event.isMessage()
+                && idsByTable
+                        .computeIfAbsent(event.source().tableOrUnknown(), table -> new ArrayList<>())
+                        .add(Aggregate.text(event.id()));
+    }
+
+    /** Keeps an empty list of rows, so that a refusal shows at the start and not at the first dead letter. */
+    void checkAccess() throws SQLException {
+        disabled.remove(Safeguard.KEPT_ROWS);
+        try (Session probe = Session.plain(settings)) {
+            // Maintenance may hold a lock, which the start need not wait for.
+            probe.one(
+                    "SELECT set_config('lock_timeout', '100ms', false), set_config('default_transaction_read_only', 'off', false)",
+                    row -> true);
+            for (OutboxObjects outbox : OutboxObjects.withKeptRows(probe, settings)) {
+                keepRows(probe, outbox, List.of());
+            }
+        } catch (SQLException e) {
+            if (!LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
+                throw e;
+            }
         }
     }
 
@@ -94,19 +131,12 @@ final class KeptRows {
         limitPending = letterLimit < USUAL_LETTER_LIMIT;
     }
 
-    private void flushOrFail() {
-        long start = System.nanoTime();
+    private boolean flushOrThrow() throws SQLException {
         flush();
-        while (failure != null) {
-            if (System.nanoTime() - start > PATIENCE_NANOS
-                    || Thread.currentThread().isInterrupted()) {
-                throw new ConnectException(
-                        "ROW_NOT_KEPT: A dead letter omits a column, and PostgreSQL is unavailable to protect its row"
-                                + " from retention. Restart the task when the database is back.");
-            }
-            LockSupport.parkNanos(RETRY_NANOS);
-            flush();
+        if (failure != null) {
+            throw failure;
         }
+        return true;
     }
 
     void beforePoll() {
@@ -165,17 +195,20 @@ final class KeptRows {
                 .toList();
         // A change can name a partition instead.
         for (OutboxObjects outbox : named.isEmpty() ? outboxes : named) {
-            Object array = ids.toArray(String[]::new);
-            if (connected
-                            .ifAllowed("SELECT " + outbox.related("keep_rows") + "(?::text[])", row -> true, array)
-                            .isEmpty()
-                    && !warned) {
-                warned = true;
-                LOG.warn(
-                        "ROW_NOT_KEPT: The server refuses {}, so the connector cannot protect the rows of dead letters from retention."
-                                + " Grant EXECUTE on it to the connector's role.",
-                        outbox.related("keep_rows"));
+            keepRows(connected, outbox, ids);
+        }
+    }
+
+    /** Throws what may pass, such as a deadlock. A refusal must not stop delivery. */
+    private void keepRows(Session connected, OutboxObjects outbox, List<String> ids) throws SQLException {
+        try {
+            connected.one("SELECT " + outbox.related("keep_rows") + "(?::text[])", row -> true, (Object)
+                    ids.toArray(String[]::new));
+        } catch (SQLException e) {
+            if (StreamErrors.isOutage(e) && StreamErrors.obstacle(e).isEmpty()) {
+                throw e;
             }
+            disabled.add(Safeguard.KEPT_ROWS, StreamErrors.describe(e));
         }
     }
 

@@ -23,14 +23,17 @@ import java.util.stream.Collectors;
 final class OfferedBatch {
 
     private final List<SourceRecord> records;
-    private final boolean released;
+
+    /** By step; empty for records from the stream. */
+    private final Map<Long, Arrival> released;
+
     private final long offeredNanos = System.nanoTime();
     private final Set<Long> withheld = new HashSet<>();
     private final Map<Long, Verdict.DeadLetter> verdicts = new HashMap<>();
     private @Nullable Map<UUID, List<Arrival>> byKey;
     private long lastAdmitted = Long.MAX_VALUE;
 
-    OfferedBatch(List<SourceRecord> records, boolean released) {
+    OfferedBatch(List<SourceRecord> records, Map<Long, Arrival> released) {
         this.records = records;
         this.released = released;
     }
@@ -41,7 +44,11 @@ final class OfferedBatch {
 
     /** Whether the records are released followers, and not from the stream. */
     boolean released() {
-        return released;
+        return !released.isEmpty();
+    }
+
+    Optional<Arrival> released(ConnectRecord<?> record) {
+        return Optional.ofNullable(released.get(SteppedOffset.stepOf(record)));
     }
 
     Duration age() {
@@ -60,7 +67,7 @@ final class OfferedBatch {
     List<Arrival> followersOf(Arrival letter, ChangeReader reader) {
         if (byKey == null) {
             byKey = records.stream()
-                    .flatMap(record -> Arrival.of(record, reader).stream())
+                    .flatMap(record -> released(record).or(() -> Arrival.of(record, reader)).stream())
                     .collect(
                             Collectors.groupingBy(arrival -> arrival.aggregate().key()));
         }

@@ -37,6 +37,15 @@ record OutboxObjects(TableId outbox) {
         return find(session, settings, "_kept_row", "r.relowner = o.relowner");
     }
 
+    static List<OutboxObjects> withJournal(Session session, StreamSettings settings) throws SQLException {
+        return find(
+                session,
+                settings,
+                "_dead_letter",
+                "r.relowner = o.relowner AND (SELECT has_column_privilege(attrelid, attnum, 'SELECT')"
+                        + " FROM pg_attribute WHERE attrelid = r.oid AND attname = 'event_id' AND atttypid = 'text'::regtype)");
+    }
+
     /** Omits a table that the connector captures, because the router would take its rows for events. */
     private static List<OutboxObjects> find(Session session, StreamSettings settings, String suffix, String condition)
             throws SQLException {

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.hold;
 
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -21,16 +22,6 @@ final class StoredChange {
     private static final String CAPTURE_TIME = "ts_ms";
 
     private StoredChange() {}
-
-    static byte[] writeSchema(Schema schema) {
-        ConnectDataWriter out = begin();
-        out.schema(schema);
-        return out.toBytes();
-    }
-
-    static Schema readSchema(byte[] bytes) {
-        return open(bytes).schema();
-    }
 
     static byte[] write(SourceRecord record) {
         ConnectDataWriter out = begin();
@@ -75,16 +66,17 @@ final class StoredChange {
                 headers);
     }
 
-    private static ConnectDataWriter begin() {
+    static ConnectDataWriter begin() {
         ConnectDataWriter out = new ConnectDataWriter();
         out.number(FORMAT);
         return out;
     }
 
-    private static ConnectDataReader open(byte[] bytes) {
+    static ConnectDataReader open(byte[] bytes) {
         ConnectDataReader in = new ConnectDataReader(ByteBuffer.wrap(bytes));
         if (in.number() != FORMAT) {
-            throw new ConnectException("A held event was stored by a newer plugin. Upgrade this worker's plugin.");
+            throw new ConnectException(TaskCode.HOLD_TABLES_UNUSABLE.message(
+                    "A held event was stored by a newer plugin. Upgrade this worker's plugin."));
         }
         return in;
     }

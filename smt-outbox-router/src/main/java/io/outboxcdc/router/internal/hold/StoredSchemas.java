@@ -1,11 +1,13 @@
 package io.outboxcdc.router.internal.hold;
 
+import io.outboxcdc.router.internal.config.Settings;
 import org.apache.kafka.connect.data.Schema;
 
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 
 /** The schemas of held change records. Each is stored once, because it is larger than most rows. Unusable after a failed transaction. */
@@ -14,17 +16,19 @@ final class StoredSchemas {
     private static final int MAX_CACHED = 256;
 
     private final HoldSession session;
+    private final Settings.Columns columns;
     private final IdentityHashMap<Schema, String> ids = new IdentityHashMap<>();
-    private final Map<String, Schema> schemas = new HashMap<>();
+    private final Map<String, StoredLayout> schemas = new HashMap<>();
 
-    StoredSchemas(HoldSession session) {
+    StoredSchemas(HoldSession session, Settings.Columns columns) {
+        this.columns = columns;
         this.session = session;
     }
 
     String store(Schema schema) throws SQLException {
         String id = ids.get(schema);
         if (id == null) {
-            byte[] definition = StoredChange.writeSchema(schema);
+            byte[] definition = new StoredLayout(schema, Optional.of(columns)).toBytes();
             id = UUID.nameUUIDFromBytes(definition).toString();
             session.execute("INSERT INTO {hold_schema} VALUES (?::uuid, ?) ON CONFLICT DO NOTHING", id, definition);
             remember(ids, schema, id);
@@ -32,12 +36,12 @@ final class StoredSchemas {
         return id;
     }
 
-    Schema read(String id) throws SQLException {
-        Schema schema = schemas.get(id);
+    StoredLayout read(String id) throws SQLException {
+        StoredLayout schema = schemas.get(id);
         if (schema == null) {
             schema = session.list(
                             "SELECT definition FROM {hold_schema} WHERE schema_id = ?::uuid",
-                            row -> StoredChange.readSchema(row.getBytes(1)),
+                            row -> StoredLayout.of(row.getBytes(1)),
                             id)
                     .get(0);
             remember(schemas, id, schema);

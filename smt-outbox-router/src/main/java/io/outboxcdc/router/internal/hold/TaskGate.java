@@ -3,9 +3,15 @@ package io.outboxcdc.router.internal.hold;
 import io.outboxcdc.router.internal.config.Settings;
 import io.outboxcdc.router.internal.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
+import io.outboxcdc.router.internal.decode.OutboxEvent;
+import io.outboxcdc.router.internal.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.output.OutageWait;
+import io.outboxcdc.router.internal.output.RejectionHistory;
 import io.outboxcdc.router.internal.route.Verdict;
 import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -13,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A task's holds and kept rows, across Debezium's reconnects. For use by the task's thread, except for {@link #committed}. */
-public final class TaskGate extends EventGate {
+public final class TaskGate extends EventGate implements RejectionHistory {
 
     /** Reads the next batch from the replication stream. */
     @FunctionalInterface
@@ -21,8 +27,31 @@ public final class TaskGate extends EventGate {
         List<SourceRecord> read() throws InterruptedException;
     }
 
+    private final DisabledSafeguards disabled;
+    private DatabaseRetry retry = new DatabaseRetry(Optional.empty());
+    private boolean deferred;
+    private @Nullable ConnectException failure;
+    private Optional<RedriveJournal> journal = Optional.empty();
     private Optional<KeptRows> keptRows = Optional.empty();
     private volatile Optional<HoldingStream> holds = Optional.empty();
+
+    public TaskGate(DisabledSafeguards disabled) {
+        this.disabled = disabled;
+    }
+
+    /** Lets a dead letter wait out a database outage of any length. To be called before {@link #start}. */
+    public void waitWith(OutageWait worker) {
+        retry = new DatabaseRetry(Optional.of(worker));
+    }
+
+    /** From now on, the rows of complete letters are kept by the returned action, which must run before each Kafka commit. */
+    public Runnable deferUntilCommit() {
+        deferred = true;
+        return () -> {
+            throwIfFailed();
+            keptRows.ifPresent(KeptRows::beforeCommit);
+        };
+    }
 
     /**
      * Aligns the stored holds with the position at which a stream is about to start.
@@ -32,11 +61,13 @@ public final class TaskGate extends EventGate {
     public void start(
             StreamSettings stream, Map<String, String> config, ContinuityGuard.Start start, boolean exactlyOnce) {
         if (keptRows.isEmpty()) {
-            keptRows = Optional.of(new KeptRows(stream, new HoldOptions(config)));
+            keptRows = Optional.of(new KeptRows(stream, new HoldOptions(config), retry, disabled));
+            journal = Optional.of(new RedriveJournal(stream));
         }
         Optional<Settings> router = new HoldOptions(config).router();
         Optional<HoldPosition> sent = exactlyOnce ? Optional.empty() : holds.map(HoldingStream::position);
         try {
+            keptRows.get().checkAccess();
             Optional<HoldStartup.Result> found = HoldStartup.run(stream, router.isPresent(), start, sent);
             holds = found.map(result -> new HoldingStream(router.orElseThrow(), result));
         } catch (SQLException e) {
@@ -45,6 +76,7 @@ public final class TaskGate extends EventGate {
     }
 
     public List<SourceRecord> poll(Source source) throws InterruptedException {
+        throwIfFailed();
         bind();
         keptRows.ifPresent(KeptRows::beforePoll);
         try {
@@ -80,7 +112,44 @@ public final class TaskGate extends EventGate {
         if (holds.isPresent() && !holds.get().hold(record, letter)) {
             return false;
         }
-        keptRows.ifPresent(rows -> rows.keep(letter, complete));
+        if (deferred && !KeptRows.isOnlyCopy(letter, complete)) {
+            keptRows.ifPresent(rows -> rows.keepAtCommit(letter));
+            return true;
+        }
+        try {
+            keptRows.ifPresent(rows -> rows.keep(letter, complete));
+        } catch (ConnectException e) {
+            failure = e;
+            throw e;
+        }
         return true;
+    }
+
+    @Override
+    public void throwIfFailed() {
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @Override
+    public Optional<OutboxEvent> released(ConnectRecord<?> record) {
+        return isReleasing() ? holds.orElseThrow().batch().released(record).map(Arrival::event) : Optional.empty();
+    }
+
+    @Override
+    public boolean isReleasing() {
+        return holds.isPresent() && holds.get().batch().released();
+    }
+
+    @Override
+    public int countRedriven(List<Object> eventIds) {
+        try {
+            return journal.map(found -> retry.call("look up redriven events", () -> found.countListed(eventIds)))
+                    .orElse(0);
+        } catch (ConnectException e) {
+            failure = e;
+            throw e;
+        }
     }
 }

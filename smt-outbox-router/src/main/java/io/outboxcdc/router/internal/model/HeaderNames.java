@@ -9,6 +9,7 @@ public final class HeaderNames {
     public static final String TRACEPARENT = "traceparent";
     public static final String TRACESTATE = "tracestate";
     public static final String BAGGAGE = "baggage";
+    public static final String REPLAY = "outbox-replay";
     public static final String ERROR_REASON = "outbox.error.reason";
     public static final String ERROR_MESSAGE = "outbox.error.message";
     public static final String ERROR_COLUMN = "outbox.error.column";

@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.output;
 
 import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,8 @@ record Attempts(OutageWait outage) {
         } catch (ReflectiveOperationException e) {
             LOG.warn("Cannot keep the task waiting", e);
         }
-        throw new OutputException("The task ended during an outage: " + why + ". A restart resumes at this record.");
+        throw new OutputException(
+                TaskCode.OUTPUT_UNAVAILABLE,
+                "The task ended during an outage: " + why + ". A restart resumes at this record.");
     }
 }

@@ -24,11 +24,16 @@ public final class GuardedChain implements AutoCloseable {
     private boolean plainHeartbeats;
     private @Nullable OutputException failure;
 
-    public GuardedChain(List<Stage> stages, Converters converters, OutputLimits limits, OutageWait outage) {
+    public GuardedChain(
+            List<Stage> stages,
+            Converters converters,
+            OutputLimits limits,
+            OutageWait outage,
+            RejectionHistory history) {
         this.stages = List.copyOf(stages);
         this.encoder = new Encoder(converters, new Attempts(outage));
         for (int next = 1; next <= stages.size(); next++) {
-            outputs.add(new GuardedOutput(this.stages.subList(next, stages.size()), encoder, limits));
+            outputs.add(new GuardedOutput(this.stages.subList(next, stages.size()), encoder, limits, history));
         }
     }
 

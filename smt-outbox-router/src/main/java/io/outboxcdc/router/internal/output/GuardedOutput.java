@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.output;
 
 import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.model.HeaderNames;
 import io.outboxcdc.router.internal.output.RejectedException.Scope;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.header.Header;
@@ -18,21 +19,26 @@ final class GuardedOutput extends Output {
     private final OutputLimits limits;
     private final RejectionStreak streak;
 
-    GuardedOutput(List<Stage> stages, Encoder encoder, OutputLimits limits) {
+    GuardedOutput(List<Stage> stages, Encoder encoder, OutputLimits limits, RejectionHistory history) {
         this.stages = stages;
         this.encoder = encoder;
         this.limits = limits;
-        this.streak = new RejectionStreak(limits.maxRejections());
+        this.streak = new RejectionStreak(limits.maxRejections(), history);
     }
 
     @Override
     @SuppressWarnings("unchecked") // a source task has only SourceRecords
     public <R extends ConnectRecord<R>> @Nullable R event(R event, boolean expanded) throws RejectedException {
+        // Read first, because some transforms change the headers of their input.
+        Object id = event.headers().lastWithName(HeaderNames.ID).value();
+        boolean replayed = event.headers().lastWithName(HeaderNames.REPLAY) != null;
         try {
             return (R) convert((SourceRecord) event);
         } catch (RejectedException e) {
             boolean mayReadValue = !stages.isEmpty() || e.why.startsWith(Encoder.VALUE);
-            streak.rejected(e, mayReadValue && (expanded || event.value() == null));
+            if (!replayed) {
+                streak.rejected(id, e, mayReadValue && (expanded || event.value() == null));
+            }
             throw e;
         }
     }

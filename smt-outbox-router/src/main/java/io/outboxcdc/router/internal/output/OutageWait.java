@@ -2,7 +2,7 @@ package io.outboxcdc.router.internal.output;
 
 import java.time.Duration;
 
-/** Suspends the task while a service that a converter or transform needs is unavailable. */
+/** Suspends the task while a service that the current record needs is unavailable. */
 @FunctionalInterface
 public interface OutageWait {
 

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.output;
 
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /** Fails the task. It has no cause, because the messages of converters and transforms quote rows. */
@@ -7,12 +8,12 @@ final class OutputException extends ConnectException {
 
     private static final long serialVersionUID = 1L;
 
-    OutputException(String message) {
-        super(message);
+    OutputException(TaskCode code, String message) {
+        super(code.message(message));
     }
 
     static OutputException misconfigured(String why) {
         return new OutputException(
-                "OUTPUT_MISCONFIGURED: " + why + ". Correct its settings or credentials, then restart the task.");
+                TaskCode.OUTPUT_MISCONFIGURED, why + ". Correct its settings or credentials, then restart the task.");
     }
 }

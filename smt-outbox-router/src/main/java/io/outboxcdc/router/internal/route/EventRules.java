@@ -67,7 +67,12 @@ public final class EventRules {
         Optional<Column> undecodable = table.undecodable(event.row());
         if (undecodable.isPresent()) {
             return deadLetter(
-                    event, DeadLetterReason.COLUMN_UNDECODABLE, undecodable.get(), "the column's type was dropped");
+                    event,
+                    DeadLetterReason.COLUMN_UNDECODABLE,
+                    undecodable.get(),
+                    undecodable.get().isAbsent()
+                            ? "the event was held before the column changed"
+                            : "the column's type was dropped");
         }
         Object id = event.id();
         if (id == null || isBlank(id)) {

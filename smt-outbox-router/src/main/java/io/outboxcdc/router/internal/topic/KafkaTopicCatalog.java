@@ -8,6 +8,7 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +64,7 @@ public final class KafkaTopicCatalog extends TopicCatalog {
     private Cached<Set<String>> names = new Cached<>(Set.of(), Duration.ZERO);
     private long refreshedNanos = System.nanoTime();
     private volatile boolean warned;
+    private volatile boolean denied;
 
     /** The caller closes the client. */
     public KafkaTopicCatalog(Admin admin) {
@@ -168,7 +170,15 @@ public final class KafkaTopicCatalog extends TopicCatalog {
         return cached == null ? TopicLimits.UNKNOWN : cached.value;
     }
 
+    /** Whether Kafka has refused to show a topic's settings. */
+    public boolean wasDenied() {
+        return denied;
+    }
+
     private void failed(Exception e) {
+        if (e.getCause() instanceof TopicAuthorizationException) {
+            denied = true;
+        }
         if (e instanceof InterruptedException) {
             Thread.currentThread().interrupt();
         } else if (!warned) {

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.delivery;
 
 import io.outboxcdc.router.internal.topic.TopicCatalog;
 import io.outboxcdc.router.internal.topic.TopicLimits;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -42,7 +43,7 @@ class GuardedProducerTest {
     @Test
     void recordsAbortedByAStallAreNeverReportedAsComplete() {
         Future<RecordMetadata> aborted = send();
-        DeliveryException stall = new DeliveryException("stalled");
+        DeliveryException stall = new DeliveryException(TaskCode.TOPIC_STALLED, "stalled");
 
         guarded.fail(stall);
         kafka.errorNext(new KafkaException("closed forcefully"));
@@ -72,6 +73,20 @@ class GuardedProducerTest {
         }
 
         assertThat(read).containsExactly("events");
+    }
+
+    @Test
+    void aMethodThatTheGuardDoesNotKnowCannotOvertakeARecord() {
+        Producer<byte[], byte[]> transactional = new GuardedProducer(
+                        kafka, new PendingWrites(), new BatchLimit(16_384, new TopicCatalog()), Optional.of("offsets"))
+                .proxy(() -> {});
+        Future<RecordMetadata> earlier = send();
+
+        // Connect does not call this overload.
+        assertThat(transactional.send(new ProducerRecord<>("events", new byte[1])))
+                .isNotDone();
+
+        assertThat(earlier).isDone();
     }
 
     private Future<RecordMetadata> send() {

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.delivery;
 
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ class StreamErrorsTest {
     private final StreamErrors errors = new StreamErrors(() -> nanos);
 
     @ParameterizedTest
-    @ValueSource(strings = {"08006", "57P01", "57P03", "53100", "55006", "55P03", "25006"})
+    @ValueSource(strings = {"08006", "57P01", "57P03", "53100", "53300", "55P03", "40P01"})
     void anOutageIsRetriedWithoutLimit(String state) {
         assertThat(repeat(state, 1_000)).isInstanceOf(RetriableException.class);
     }
@@ -79,6 +80,32 @@ class StreamErrorsTest {
         }
 
         assertThat(outcomes).last().isInstanceOf(fails ? DeliveryException.class : RetriableException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25006, SERVER_READ_ONLY", "55006, SLOT_IN_USE", "28P01, LOGIN_REFUSED"})
+    void aServerThatStaysUnusableFailsTheTaskAfterFiveMinutes(String state, String code) {
+        assertThat(repeat(state, 60)).isInstanceOf(RetriableException.class);
+        assertThat(repeat(state, 1)).isInstanceOf(DeliveryException.class).hasMessageStartingWith(code + ":");
+
+        errors.limitWaits(Duration.ZERO);
+        assertThat(repeat(state, 1_000)).isInstanceOf(RetriableException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SERVER_READ_ONLY, 0, true", "SLOT_IN_USE, 3600, false", "SHARD_CUTOVER_PENDING, 0, false"})
+    void onlyAnUnbrokenWaitWithALimitFailsTheTask(TaskCode code, int streamingSeconds, boolean fails) {
+        List<RuntimeException> outcomes = new ArrayList<>();
+        while (outcomes.size() < 100) {
+            nanos += Duration.ofSeconds(10).toNanos();
+            errors.connecting();
+            nanos += Duration.ofSeconds(streamingSeconds).toNanos();
+            outcomes.add(errors.classify(new RetriableException(code.message("Waiting."))));
+        }
+
+        assertThat(outcomes.get(99))
+                .isInstanceOf(fails ? DeliveryException.class : RetriableException.class)
+                .hasMessageStartingWith(code + ": Waiting.");
     }
 
     private RuntimeException repeat(String state, int times) {

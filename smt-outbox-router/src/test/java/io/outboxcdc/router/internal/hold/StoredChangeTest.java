@@ -1,5 +1,7 @@
 package io.outboxcdc.router.internal.hold;
 
+import io.outboxcdc.router.internal.config.Settings;
+import io.outboxcdc.router.internal.validate.SettingsReader;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -20,6 +22,7 @@ import java.util.Date;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -75,7 +78,11 @@ class StoredChangeTest {
         held.headers().addString("typed", "a").add("untyped", 1, null);
 
         SourceRecord released = StoredChange.read(
-                StoredChange.write(held), StoredChange.readSchema(StoredChange.writeSchema(schema)), POSITION, 2);
+                StoredChange.write(held),
+                StoredLayout.of(new StoredLayout(schema, Optional.empty()).toBytes())
+                        .schema(),
+                POSITION,
+                2);
 
         assertThat(released.value()).isEqualTo(change.put("ts_ms", 2L));
         assertThat(released.headers()).isEqualTo(held.headers());
@@ -90,5 +97,25 @@ class StoredChangeTest {
         SourceRecord released = StoredChange.read(HexFormat.of().parseHex("01540174520149ac0200"), schema, POSITION, 0);
 
         assertThat(released.value()).isEqualTo(new Struct(schema).put("n", 300));
+    }
+
+    @Test
+    void theColumnSettingsFollowTheSchemaThatEarlierReleasesRead() {
+        Settings.Columns columns = SettingsReader.read(Map.of(
+                        "table.field.event.headers",
+                        "h",
+                        "table.field.event.timestamp",
+                        "at",
+                        "event.type.header",
+                        "type",
+                        "table.fields.additional.placement",
+                        "a:header:b,c:envelope"))
+                .columns();
+        StoredLayout layout = new StoredLayout(Schema.STRING_SCHEMA, Optional.of(columns));
+        StoredLayout earlier = new StoredLayout(Schema.STRING_SCHEMA, Optional.empty());
+
+        assertThat(StoredLayout.of(layout.toBytes())).isEqualTo(layout);
+        assertThat(StoredLayout.of(earlier.toBytes())).isEqualTo(earlier);
+        assertThat(layout.toBytes()).startsWith(earlier.toBytes());
     }
 }

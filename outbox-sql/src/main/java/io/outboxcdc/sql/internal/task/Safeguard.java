@@ -1,0 +1,40 @@
+package io.outboxcdc.sql.internal.task;
+
+/** A protection that the task can run without. The task lists those that are off in its offsets, where the tools read them. */
+public enum Safeguard {
+    OUTPUT_GUARD(
+            "an event that a converter or a later transform rejects fails the task instead of becoming a dead letter",
+            "Use Apache Kafka Connect 3.7 to 4.3, and load the connector and the router from one copy of the plugin."),
+    OUTAGE_WAIT(
+            "an outage of the schema registry or the database can fail the task instead of delaying it",
+            "Use Apache Kafka Connect 3.7 to 4.3."),
+    GAP_DETECTION(
+            "the task resumes at a slot that is past its offset, without reporting a gap",
+            "Use Debezium 3.4 or later with lsn.flush.mode=connector and the default offset.mismatch.strategy."),
+    TOPIC_LIMITS(
+            "an event that exceeds its topic's limits fails the task instead of becoming a dead letter",
+            "Grant DescribeConfigs on the connector's topics, and restart the task."),
+    KEPT_ROWS(
+            "the task cannot protect the rows of dead letters from retention",
+            "Connect to the primary, grant EXECUTE on <outbox>_keep_rows to the connector's role, and restart the task.");
+
+    /** The offset key. Its value is a comma-separated list of names, and it is absent while all are on. */
+    public static final String OFFSET_LABEL = "outbox_safeguards_off";
+
+    private final String consequence;
+    private final String fix;
+
+    Safeguard(String consequence, String fix) {
+        this.consequence = consequence;
+        this.fix = fix;
+    }
+
+    /** What happens while it is off. */
+    public String consequence() {
+        return consequence;
+    }
+
+    public String fix() {
+        return fix;
+    }
+}
