@@ -6,6 +6,7 @@
 -- Removed: the registered slots and their publications, the guard, the outbox's checks, all functions and bookkeeping tables.
 -- Kept:    public.outbox with its attached and detached partitions; the inbox, which consumers may still need; the roles,
 --          which other databases may share; and the privileges that script 60 set on pg_logical_emit_message.
+--          A partitioned outbox also keeps outbox_partition and outbox_upkeep, which a reinstallation needs to add partitions.
 --
 -- Settings: outbox.accept_loss, off (default) or on; on skips the check for undelivered events.
 -- Run as:   the role that applied the scripts, or the administrator who created the guard. Dropping a slot needs REPLICATION.
@@ -141,6 +142,7 @@ BEGIN
         UNION ALL
         SELECT CASE relkind WHEN 'v' THEN 10 ELSE 11 END, format('DROP %s %s', CASE relkind WHEN 'v' THEN 'VIEW' ELSE 'TABLE' END, oid::regclass)
         FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relname = ANY (relations) AND relowner = 'outbox_owner'::regrole
+          AND NOT (relname IN ('outbox_partition', 'outbox_upkeep') AND EXISTS (SELECT FROM pg_partitioned_table WHERE partrelid = events))
         UNION ALL
         SELECT 12, format('DROP ROUTINE %s', oid::regprocedure) FROM pg_proc, unnest(routines) AS name
         WHERE pronamespace = 'public'::regnamespace AND proname = (parse_ident(name))[2]

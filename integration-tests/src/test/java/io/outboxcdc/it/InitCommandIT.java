@@ -44,6 +44,22 @@ class InitCommandIT {
     }
 
     @Test
+    void theWorkerSettingsFollowTheDeliveryModeAndLeaveTheClusterIdentityAlone(@TempDir Path folder) throws Exception {
+        Path worker = folder.resolve("connect-worker.properties");
+
+        init(folder, "--name=billing");
+        assertThat(worker)
+                .content()
+                .contains(
+                        "exactly.once.source.support=enabled",
+                        "offset.flush.interval.ms=1000",
+                        "scheduled.rebalance.max.delay.ms=")
+                .doesNotContain("group.id", "storage.topic", "bootstrap.servers");
+        init(folder, "--name=billing", "--at-least-once", "--force");
+        assertThat(worker).content().doesNotContain("exactly.once.source.support=enabled");
+    }
+
+    @Test
     void editedFilesAreOverwrittenOnlyWithForce(@TempDir Path folder) throws Exception {
         init(folder, "--name=billing");
         assertThat(init(folder, "--name=billing")).isZero();

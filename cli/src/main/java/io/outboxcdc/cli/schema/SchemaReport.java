@@ -24,6 +24,11 @@ final class SchemaReport {
             String before = plan.installed().getOrDefault(key, value);
             output.say("  " + key + "=" + value + (before.equals(value) ? "" : " (installed: " + before + ")"));
         });
+        if ("off".equals(plan.settings().get("outbox.replication"))
+                && "off".equals(plan.settings().get("outbox.polling"))) {
+            output.say(
+                    "No slot is registered. schema apply --set replication=on creates one, which delivers only later events.");
+        }
     }
 
     private static void print(String part, Installation installation, CommandOutput output) {

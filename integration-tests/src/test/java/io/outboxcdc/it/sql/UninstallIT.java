@@ -82,9 +82,14 @@ class UninstallIT extends EachPostgresVersion {
 
         database.install(UNINSTALL.named(names));
 
-        assertThat(database.query(CATALOG)).isEqualTo(other);
+        assertThat(database.query(CATALOG))
+                .filteredOn(name -> !name.matches("Order Events_(partition|upkeep).*"))
+                .isEqualTo(other);
         assertThat(database.query("TABLE \"Order Events\" UNION ALL TABLE \"Order Events_unpartitioned\""))
                 .hasSize(2);
+        database.install(OUTBOX.named(names));
+        database.run("UPDATE \"Order Events_upkeep\" SET make_ahead = '10 days'");
+        assertThat(database.query("SELECT \"Order Events_make_partitions\"()")).isNotEmpty();
     }
 
     @ParameterizedTest
