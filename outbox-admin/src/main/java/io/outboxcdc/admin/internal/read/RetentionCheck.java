@@ -2,7 +2,6 @@ package io.outboxcdc.admin.internal.read;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
@@ -93,8 +92,8 @@ record RetentionCheck(Connection connection, TableId outbox) {
                 "RETENTION_OVERDUE",
                 "table " + outbox,
                 "table " + outbox + " still has " + oldest + ", which expired over a day ago",
-                "Run outboxctl maintain" + CommandHints.option("--table", outbox.sql())
-                        + ", which removes it or prints the reason, and schedule it; see docs/how-to/keep-the-outbox-small.md.");
+                "Run outboxctl maintain for this outbox, which removes it or prints the reason."
+                        + " Then schedule maintenance; see docs/how-to/keep-the-outbox-small.md.");
     }
 
     private boolean isReadable(String suffix) throws SQLException {
