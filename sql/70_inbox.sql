@@ -5,6 +5,7 @@
 --
 --   inbox          one row for each message that a consumer has claimed
 --   inbox_message  unprocessed messages: failed ones, later ones with the same key, and all in store-then-process mode
+--   inbox_offset   the Kafka offsets that each consumer has claimed; a consumer rereads what a failover removed from it
 --
 -- A claim is keyed by consumer *and* message id: two consumers that share an inbox each handle it once.
 --
@@ -125,6 +126,22 @@ CREATE TABLE IF NOT EXISTS public.inbox_message (
     CONSTRAINT inbox_message_state CHECK (state IN ('waiting', 'parked'))
 );
 
+-- The records from first_offset up to, but excluding, next_offset are claimed. A partition has one row, and one more after each
+-- offset reset. Consumers compare it with a copy in the metadata of their Kafka offsets, so a deleted row makes them reread.
+-- Every claim updates a row. The low fillfactor leaves room for HOT updates, and segment (next_offset / 4096) changes the key
+-- regularly, which keeps updates fast while a long transaction prevents the removal of old row versions.
+CREATE TABLE IF NOT EXISTS public.inbox_offset (
+    consumer         text COLLATE "C" NOT NULL,
+    topic            text COLLATE "C" NOT NULL,
+    record_partition int              NOT NULL,
+    range_id         uuid             NOT NULL,
+    segment          bigint           NOT NULL,
+    first_offset     bigint           NOT NULL,
+    next_offset      bigint           NOT NULL,
+    updated_at       timestamptz      NOT NULL DEFAULT now(),
+    PRIMARY KEY (consumer, topic, record_partition, range_id, segment)
+) WITH (fillfactor = 25);
+
 -- Each only where it is missing: CREATE INDEX IF NOT EXISTS waits for every open transaction that has written, and all
 -- consumers would wait behind it.
 DO $indexes$
@@ -174,7 +191,7 @@ BEGIN
     END IF;
     FOR found IN
         SELECT relname AS name, relowner::regrole::text AS owner FROM pg_class
-        WHERE oid IN ('public.inbox'::regclass, 'public.inbox_message'::regclass)
+        WHERE oid IN ('public.inbox'::regclass, 'public.inbox_message'::regclass, 'public.inbox_offset'::regclass)
           AND relowner <> 'inbox_owner'::regrole
     LOOP
         IF found.owner <> quote_ident(current_user) THEN
@@ -204,6 +221,15 @@ BEGIN
     ELSIF revocation IS NOT NULL THEN
         RAISE WARNING 'other roles can access the inbox. If that is unintended, run: %', revocation;
     END IF;
+    -- An upgrade creates this table beside existing ones, so its default privileges are revoked separately.
+    FOR revocation IN
+        SELECT DISTINCT 'REVOKE ALL ON public.inbox_offset FROM ' || CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END
+        FROM pg_class, aclexplode(relacl)
+        WHERE oid = 'public.inbox_offset'::regclass AND obj_description(oid, 'pg_class') IS NULL
+          AND privilege_type <> 'SELECT' AND pg_get_userbyid(grantee) NOT IN ('inbox_owner', 'inbox_consumer')
+    LOOP
+        EXECUTE revocation;
+    END LOOP;
     IF NOT has_schema_privilege('inbox_consumer', 'public', 'USAGE') THEN
         GRANT USAGE ON SCHEMA public TO inbox_consumer;
     END IF;
@@ -212,9 +238,12 @@ $ownership$;
 
 GRANT SELECT, INSERT ON public.inbox TO inbox_consumer;
 GRANT SELECT, INSERT, UPDATE, DELETE ON public.inbox_message TO inbox_consumer;
+GRANT SELECT, INSERT, UPDATE ON public.inbox_offset TO inbox_consumer;
 -- Enough to count parked messages. The outbox's monitor role may not exist on a consumer's server.
 GRANT SELECT (consumer, state) ON public.inbox_message TO pg_monitor;
 
+COMMENT ON TABLE public.inbox_offset IS
+    'Ranges of Kafka offsets claimed by each consumer, for detecting lost commits. Deleting a row makes its consumer reread.';
 COMMENT ON TABLE public.inbox_message IS
     'Unprocessed messages: failed ones, later ones with the same key, and all in store-then-process mode.';
 

@@ -1,11 +1,14 @@
 package io.outboxcdc.spring;
 
 import io.outboxcdc.client.inbox.InboxReceiver;
+import io.outboxcdc.client.inbox.ReceivingConsumer;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.kafka.KafkaException;
 import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.config.KafkaListenerEndpoint;
@@ -60,16 +63,36 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
     public ConcurrentMessageListenerContainer<byte[], byte[]> createListenerContainer(KafkaListenerEndpoint endpoint) {
         Map<String, Object> effective = configOf(endpoint);
         rules.check(endpoint, effective);
-        ConcurrentMessageListenerContainer<byte[], byte[]> container = super.createListenerContainer(endpoint);
+        String group = String.valueOf(effective.get(ConsumerConfig.GROUP_ID_CONFIG));
+        ConcurrentMessageListenerContainer<byte[], byte[]> container = createAttached(endpoint, groups.receiver(group));
         ContainerProperties properties = container.getContainerProperties();
         Object listener = Objects.requireNonNull(properties.getMessageListener());
-        String group = String.valueOf(effective.get(ConsumerConfig.GROUP_ID_CONFIG));
+
         RecordDecoder decoder = new RecordDecoder(applicationConsumers, effective, declaresPayloadType(endpoint));
-        InboxReceiver receiver = groups.register(
-                group, new InboxEndpoint(container, handlers.create(endpoint, listener, group), decoder));
-        properties.setMessageListener(new Receiving(listener, receiver));
+        groups.register(group, new InboxEndpoint(container, handlers.create(endpoint, listener, group), decoder));
+        properties.setMessageListener(new Receiving(listener));
         container.setCommonErrorHandler(neverSkipping());
         return container;
+    }
+
+    /** A container keeps the consumer factory that is set when it is created. This one attaches each consumer to the group's inbox. */
+    @SuppressWarnings("unchecked") // The proxy has the record types of the factory that it wraps.
+    private synchronized ConcurrentMessageListenerContainer<byte[], byte[]> createAttached(
+            KafkaListenerEndpoint endpoint, InboxReceiver receiver) {
+        ConsumerFactory<? super byte[], ? super byte[]> shared = Objects.requireNonNull(getConsumerFactory());
+        ProxyFactory attaching = new ProxyFactory(shared);
+        attaching.addAdvice((MethodInterceptor) call -> {
+            Object result = call.proceed();
+            return result instanceof Consumer<?, ?> consumer
+                    ? receiver.attach((Consumer<byte[], byte[]>) consumer)
+                    : result;
+        });
+        setConsumerFactory((ConsumerFactory<byte[], byte[]>) attaching.getProxy());
+        try {
+            return super.createListenerContainer(endpoint);
+        } finally {
+            setConsumerFactory(shared);
+        }
     }
 
     private static boolean declaresPayloadType(KafkaListenerEndpoint endpoint) {
@@ -107,11 +130,8 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
     /** The superclass forwards the callbacks of ConsumerSeekAware. */
     private static final class Receiving extends AbstractDelegatingMessageListenerAdapter<Object>
             implements AcknowledgingConsumerAwareMessageListener<byte[], byte[]> {
-        private final InboxReceiver receiver;
-
-        Receiving(Object listener, InboxReceiver receiver) {
+        Receiving(Object listener) {
             super(listener);
-            this.receiver = receiver;
         }
 
         /** Keeps the container from finding the adapter and replacing its observation registry. */
@@ -128,7 +148,7 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
                 @Nullable Consumer<?, ?> consumer) {
             InterceptingHandler.POLLING.set(consumer);
             try {
-                receiver.receive(record);
+                ((ReceivingConsumer) Objects.requireNonNull(consumer)).receive(record);
             } catch (SQLException | RuntimeException e) {
                 // Spring logs nothing about the cause while it retries.
                 String problem = "The inbox cannot store " + record.topic() + "-" + record.partition() + "@"

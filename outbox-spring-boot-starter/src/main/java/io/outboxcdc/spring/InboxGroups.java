@@ -53,10 +53,12 @@ final class InboxGroups implements DisposableBean {
         this.scheduler = new ScheduledThreadPoolExecutor(0, threads);
     }
 
-    synchronized InboxReceiver register(String name, InboxEndpoint endpoint) {
-        Group group = groups.computeIfAbsent(name, this::create);
-        group.dispatcher().add(endpoint);
-        return group.receiver();
+    synchronized InboxReceiver receiver(String name) {
+        return groups.computeIfAbsent(name, this::create).receiver();
+    }
+
+    synchronized void register(String name, InboxEndpoint endpoint) {
+        groups.computeIfAbsent(name, this::create).dispatcher().add(endpoint);
     }
 
     private Group create(String name) {

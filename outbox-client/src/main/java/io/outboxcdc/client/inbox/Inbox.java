@@ -97,18 +97,29 @@ public final class Inbox {
      */
     public Set<String> claimAll(Connection connection, Collection<String> messageIds) throws SQLException {
         requireTransaction(connection);
-        Set<String> claimed = new HashSet<>();
         if (messageIds.isEmpty()) {
-            return claimed;
+            return new HashSet<>();
         }
-        Set<String> all = new HashSet<>(messageIds);
-        try (PreparedStatement statement = connection.prepareStatement(CLAIM_ALL.formatted(table.sql(), ON_DISK))) {
+        try (PreparedStatement statement = connection.prepareStatement(claimAllSql())) {
             statement.setString(1, consumer);
             statement.setArray(2, connection.createArrayOf("text", messageIds.toArray()));
-            try (ResultSet row = statement.executeQuery()) {
-                while (row.next()) {
-                    claimed.add(asked(row.getString(1), all));
-                }
+            statement.execute();
+            return claimedIds(statement, messageIds);
+        }
+    }
+
+    /** Its parameters are the consumer and an array of ids. */
+    String claimAllSql() {
+        return CLAIM_ALL.formatted(table.sql(), ON_DISK);
+    }
+
+    /** Reads the result of {@link #claimAllSql}. */
+    static Set<String> claimedIds(PreparedStatement executed, Collection<String> messageIds) throws SQLException {
+        Set<String> all = new HashSet<>(messageIds);
+        Set<String> claimed = new HashSet<>();
+        try (ResultSet row = executed.getResultSet()) {
+            while (row.next()) {
+                claimed.add(asked(row.getString(1), all));
             }
         }
         return claimed;

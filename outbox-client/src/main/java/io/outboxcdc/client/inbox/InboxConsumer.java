@@ -1,5 +1,6 @@
 package io.outboxcdc.client.inbox;
 
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.errors.InterruptException;
@@ -17,7 +18,7 @@ import javax.sql.DataSource;
  * A Kafka consumer that applies the effect of each message once. It commits offsets after the database transaction, and
  * skips the duplicates that a crash causes. A failed message is stored in {@code inbox_message} and retried. Later
  * messages with its key wait in order, and other keys continue. While the database is unavailable, offsets do not
- * advance.
+ * advance. If the database loses commits, as in a failover, the consumer rereads their messages.
  *
  * <p>{@link #run()} blocks until {@link #close()}:
  *
@@ -80,14 +81,7 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
         }
         RetryPolicy retry = settings.retry;
         MessageStore store = new MessageStore(settings.inbox.consumer(), retry, settings.inbox.table());
-        Intake intake = new Intake(
-                settings.dataSource,
-                settings.inbox,
-                store,
-                settings.handler,
-                settings.storeFirst,
-                counters,
-                () -> brokenOff);
+        boolean interrupted = false;
         try (Outlet outlet = Outlet.of(settings);
                 Workers workers = Workers.start(
                         settings.workers,
@@ -107,14 +101,26 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
                         ConsumerSettings.forConsumer(settings.kafka, settings.inbox.consumer()),
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer())) {
-            kafka.subscribe(settings.topics);
-            consume(new Partitions(kafka, settings.inbox.consumer()), intake, workers);
+            OffsetTracker tracker = new OffsetTracker(kafka, settings.dataSource, settings.inbox);
+            Consumer<byte[], byte[]> tracked = TrackingProxy.of(kafka, tracker);
+            Intake intake = new Intake(
+                    settings.dataSource,
+                    settings.inbox,
+                    tracker,
+                    store,
+                    settings.handler,
+                    settings.storeFirst,
+                    counters,
+                    () -> brokenOff);
+            tracked.subscribe(settings.topics);
+            consume(new Partitions(tracked, settings.inbox.consumer()), intake, workers);
+            interrupted = intake.wasInterrupted();
         } catch (InterruptException e) {
             Thread.currentThread().interrupt();
         } finally {
             ended.countDown();
         }
-        if (intake.wasInterrupted()) {
+        if (interrupted) {
             Failures.logInterrupt(settings.inbox.consumer());
             Thread.currentThread().interrupt();
         }

@@ -1,5 +1,6 @@
 package io.outboxcdc.client.inbox;
 
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -8,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
@@ -21,15 +22,18 @@ public final class InboxReceiver {
 
     private final Counters counters = new Counters();
     private final Records records = new Records(counters);
-    private final Supplier<Intake> intakes;
+    private final DataSource dataSource;
+    private final Inbox inbox;
+    private final Function<Claims, Intake> intakes;
+    private final TrackingProxy.Receiver withoutOffsets;
     private final InboxProcessor processor;
-
-    /** An intake remembers a handler failure that it could not record, so that redelivery does not run the handler again. */
-    private final Map<TopicPartition, Intake> unfinished = new ConcurrentHashMap<>();
 
     private InboxReceiver(DataSource dataSource, Inbox inbox, RetryPolicy retry, MessageHandler handler) {
         MessageStore store = new MessageStore(inbox.consumer(), retry, inbox.table());
-        this.intakes = () -> new Intake(dataSource, inbox, store, handler, false, counters, () -> false);
+        this.dataSource = dataSource;
+        this.inbox = inbox;
+        this.intakes = claims -> new Intake(dataSource, inbox, claims, store, handler, false, counters, () -> false);
+        this.withoutOffsets = receiver(Claims.withoutOffsets(inbox));
         this.processor = new InboxProcessor(
                 dataSource, inbox.consumer(), store, retry, handler, Outlet.NONE, counters, () -> false);
         processor.limitToOneMessagePerTransaction();
@@ -50,19 +54,44 @@ public final class InboxReceiver {
 
     /**
      * Handles a record, stores it for a retry, or skips it as a duplicate. Its offset may be committed afterwards.
+     * This method does not detect that the database has lost commits; {@link #attach} does.
      *
      * @throws SQLException if the database is unavailable; deliver the same record again
      */
     public void receive(ConsumerRecord<byte[], byte[]> record) throws SQLException {
-        TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-        Intake intake = Objects.requireNonNullElseGet(unfinished.remove(partition), intakes);
-        try {
-            intake.takeOne(records.messages(List.of(record)).get(0));
-        } catch (SQLException e) {
-            counters.databaseTroubles.increment();
-            unfinished.put(partition, intake);
-            throw e;
+        withoutOffsets.receive(record);
+    }
+
+    /**
+     * Wraps a Kafka consumer, so that it rereads what the database loses in a failover or restore. Use only the returned consumer afterwards.
+     *
+     * @param kafka has a {@code group.id} and {@code enable.auto.commit=false}
+     * @throws IllegalArgumentException if it has already subscribed
+     */
+    public ReceivingConsumer attach(Consumer<byte[], byte[]> kafka) {
+        if (!kafka.subscription().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "The consumer has already subscribed. Attach it first, and subscribe with the returned consumer.");
         }
+        OffsetTracker tracker = new OffsetTracker(kafka, dataSource, inbox);
+        return TrackingProxy.of(kafka, tracker, receiver(tracker));
+    }
+
+    private TrackingProxy.Receiver receiver(Claims claims) {
+        // An intake remembers a handler failure that it could not record, so that redelivery does not rerun the
+        // handler.
+        Map<TopicPartition, Intake> unfinished = new ConcurrentHashMap<>();
+        return record -> {
+            TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+            Intake intake = Objects.requireNonNullElseGet(unfinished.remove(partition), () -> intakes.apply(claims));
+            try {
+                intake.takeOne(records.messages(List.of(record)).get(0));
+            } catch (SQLException e) {
+                counters.databaseTroubles.increment();
+                unfinished.put(partition, intake);
+                throw e;
+            }
+        };
     }
 
     /**

@@ -23,6 +23,7 @@ final class Intake {
 
     private final DataSource dataSource;
     private final Inbox inbox;
+    private final Claims claims;
     private final MessageStore store;
     private final Attempt attempt;
     private final boolean storeFirst;
@@ -47,6 +48,7 @@ final class Intake {
     Intake(
             DataSource dataSource,
             Inbox inbox,
+            Claims claims,
             MessageStore store,
             MessageHandler handler,
             boolean storeFirst,
@@ -54,6 +56,7 @@ final class Intake {
             BooleanSupplier isBrokenOff) {
         this.dataSource = dataSource;
         this.inbox = inbox;
+        this.claims = claims;
         this.store = store;
         this.attempt = new Attempt(handler, isBrokenOff);
         this.storeFirst = storeFirst;
@@ -168,12 +171,13 @@ final class Intake {
         unnoted = new Unnoted(message.id(), failure);
         boolean claimed;
         try (Transaction transaction = Transaction.begin(dataSource)) {
-            claimed = inbox.claim(transaction.connection(), message.id());
+            claimed = !claim(transaction.connection(), List.of(message)).isEmpty();
             if (claimed) {
                 store.storeFailed(transaction.connection(), message, failure.reason());
             }
             transaction.commit();
         }
+        claims.committed(List.of(message));
         unnoted = null;
         if (!claimed) {
             // The commit succeeded after all, or another consumer took the message.
@@ -216,6 +220,7 @@ final class Intake {
             }
             handled = toHandle.size();
         }
+        claims.committed(messages);
         counters.handled.add(handled);
         counters.stored.add(toStore.size());
         counters.repeats.add(messages.size() - fresh);
@@ -223,8 +228,7 @@ final class Intake {
     }
 
     private List<InboxMessage> claim(Connection connection, List<InboxMessage> messages) throws SQLException {
-        Set<String> claimed = inbox.claimAll(
-                connection, messages.stream().map(InboxMessage::id).toList());
+        Set<String> claimed = claims.claim(connection, messages);
         // Removing lets the first of two messages with one id through, and only that.
         return messages.stream().filter(message -> claimed.remove(message.id())).toList();
     }

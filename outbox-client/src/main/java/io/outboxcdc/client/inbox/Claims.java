@@ -1,0 +1,21 @@
+package io.outboxcdc.client.inbox;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+
+/** How an {@link Intake} claims messages: with or without recording their offsets. */
+interface Claims {
+
+    /** Claims messages in the caller's transaction, and returns the ids that are new, in a modifiable set. */
+    Set<String> claim(Connection connection, List<InboxMessage> messages) throws SQLException;
+
+    /** Called after the transaction has committed. */
+    default void committed(List<InboxMessage> messages) {}
+
+    static Claims withoutOffsets(Inbox inbox) {
+        return (connection, messages) -> inbox.claimAll(
+                connection, messages.stream().map(InboxMessage::id).toList());
+    }
+}

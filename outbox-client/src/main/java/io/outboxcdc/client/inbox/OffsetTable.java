@@ -1,0 +1,191 @@
+package io.outboxcdc.client.inbox;
+
+import org.apache.kafka.common.TopicPartition;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import javax.sql.DataSource;
+
+/** The table {@code inbox_offset}, for one consumer. */
+final class OffsetTable {
+
+    /** The hint makes Pgpool send the transaction's query to the primary. */
+    private static final String ON_PRIMARY = "/*NO LOAD BALANCE*/ ";
+
+    /** Tests before reading, so that a database with older SQL does not log an error at each check. */
+    private static final String ACCESS = ON_PRIMARY + """
+            SELECT pg_is_in_recovery(), t IS NOT NULL, has_table_privilege(t, 'SELECT') AND has_table_privilege(t, 'INSERT')
+                AND has_table_privilege(t, 'UPDATE') AND NOT row_security_active(t)
+            FROM to_regclass(?) AS t""";
+
+    private static final String READ = ON_PRIMARY + """
+            SELECT topic, record_partition, range_id, first_offset, next_offset FROM %s
+            WHERE consumer = ? AND (topic, record_partition) IN (SELECT * FROM unnest(?::text[], ?::int[]))
+            ORDER BY updated_at DESC""";
+
+    /**
+     * A row's key includes the segment in which its range ends. While an old snapshot such as a backup's prevents cleanup, an update
+     * visits every earlier version with the same key, so a fixed key would make each claim slower than the last. Stored rows depend on
+     * this value.
+     */
+    private static final int SEGMENT_OFFSETS = 4096;
+
+    /**
+     * Appends offsets to a range. If the stored range ends too early, nothing is returned. If it is missing or ends in another segment,
+     * a row is inserted whose start is too late. An upsert takes no predicate locks, which would make serializable transactions of
+     * different partitions conflict. Sorting prevents deadlocks.
+     */
+    private static final String EXTEND = """
+            INSERT INTO %s AS stored (consumer, topic, record_partition, range_id, first_offset, next_offset, segment)
+            SELECT ?, * FROM unnest(?::text[], ?::int[], ?::uuid[], ?::bigint[], ?::bigint[], ?::bigint[]) ORDER BY 4
+            ON CONFLICT (consumer, topic, record_partition, range_id, segment) DO UPDATE
+            SET next_offset = greatest(stored.next_offset, excluded.next_offset),
+                segment = greatest(stored.next_offset, excluded.next_offset) / %s,
+                updated_at = CASE WHEN stored.next_offset < excluded.next_offset THEN now() ELSE stored.updated_at END
+            WHERE stored.next_offset >= excluded.first_offset
+            RETURNING range_id, first_offset""";
+
+    enum Access {
+        GRANTED,
+        DENIED,
+        TABLE_MISSING
+    }
+
+    /** The stored ranges of some partitions, newest first. */
+    record Snapshot(Access access, Map<TopicPartition, List<OffsetRange>> ranges) {
+
+        List<OffsetRange> of(TopicPartition partition) {
+            return ranges.getOrDefault(partition, List.of());
+        }
+    }
+
+    /** A range that the database must already contain, and its new end. */
+    record Extension(TopicPartition partition, OffsetRange range, long next) {
+
+        /** The segment of the row to update, or of the row to insert for a new range. */
+        long segment() {
+            return (range.isEmpty() ? next : range.next()) / SEGMENT_OFFSETS;
+        }
+    }
+
+    private final DataSource dataSource;
+    private final Inbox inbox;
+    private final String table;
+    private final String claimAndExtend;
+
+    OffsetTable(DataSource dataSource, Inbox inbox) {
+        this.dataSource = dataSource;
+        this.inbox = inbox;
+        this.table = inbox.table().related("offset").sql();
+        this.claimAndExtend = inbox.claimAllSql() + "; " + EXTEND.formatted(table, SEGMENT_OFFSETS);
+    }
+
+    Snapshot read(Set<TopicPartition> partitions) throws SQLException {
+        try (Transaction transaction = Transaction.begin(dataSource)) {
+            Access access = access(transaction.connection());
+            Snapshot snapshot = new Snapshot(
+                    access, access == Access.GRANTED ? ranges(transaction.connection(), partitions) : Map.of());
+            transaction.rollBack();
+            return snapshot;
+        }
+    }
+
+    /**
+     * Claims messages and extends their ranges, in one round trip and in the caller's transaction.
+     *
+     * @return the ids that were not claimed before
+     * @throws SQLException also if the database has lost part of a range, or another consumer has advanced it to a later segment
+     */
+    Set<String> claim(Connection connection, List<String> ids, List<Extension> extensions) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(claimAndExtend)) {
+            statement.setString(1, inbox.consumer());
+            statement.setArray(2, connection.createArrayOf("text", ids.toArray()));
+            bindPartitions(
+                    statement, 3, extensions.stream().map(Extension::partition).toList());
+            statement.setObject(
+                    6,
+                    extensions.stream()
+                            .map(each -> each.range().id().toString())
+                            .toArray(String[]::new));
+            statement.setObject(
+                    7,
+                    extensions.stream().mapToLong(each -> each.range().next()).toArray());
+            statement.setObject(
+                    8, extensions.stream().mapToLong(Extension::next).toArray());
+            statement.setObject(
+                    9, extensions.stream().mapToLong(Extension::segment).toArray());
+            statement.execute();
+            Set<String> claimed = Inbox.claimedIds(statement, ids);
+            statement.getMoreResults();
+            requireComplete(statement, extensions);
+            return claimed;
+        }
+    }
+
+    private static void requireComplete(PreparedStatement executed, List<Extension> extensions) throws SQLException {
+        Map<UUID, Long> starts = new HashMap<>();
+        try (ResultSet row = executed.getResultSet()) {
+            while (row.next()) {
+                starts.put(row.getObject(1, UUID.class), row.getLong(2));
+            }
+        }
+        for (Extension each : extensions) {
+            if (starts.getOrDefault(each.range().id(), Long.MAX_VALUE)
+                    > each.range().first()) {
+                throw new SQLException("The offsets stored for " + each.partition()
+                        + " have changed, as after a failover or a rebalance. The next poll reconciles them.");
+            }
+        }
+    }
+
+    private Access access(Connection connection) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(ACCESS)) {
+            statement.setString(1, table);
+            try (ResultSet row = statement.executeQuery()) {
+                row.next();
+                if (row.getBoolean(1)) {
+                    // Its replication lag would look like a loss.
+                    throw new SQLException("The database is a standby. Connect the consumer to the primary.");
+                }
+                if (!row.getBoolean(2)) {
+                    return Access.TABLE_MISSING;
+                }
+                return row.getBoolean(3) ? Access.GRANTED : Access.DENIED;
+            }
+        }
+    }
+
+    private Map<TopicPartition, List<OffsetRange>> ranges(Connection connection, Set<TopicPartition> partitions)
+            throws SQLException {
+        Map<TopicPartition, List<OffsetRange>> ranges = new HashMap<>();
+        try (PreparedStatement statement = connection.prepareStatement(READ.formatted(table))) {
+            bindPartitions(statement, 1, List.copyOf(partitions));
+            try (ResultSet row = statement.executeQuery()) {
+                while (row.next()) {
+                    ranges.computeIfAbsent(
+                                    new TopicPartition(row.getString(1), row.getInt(2)), key -> new ArrayList<>())
+                            .add(new OffsetRange(row.getObject(3, UUID.class), row.getLong(4), row.getLong(5)));
+                }
+            }
+        }
+        return ranges;
+    }
+
+    private void bindPartitions(PreparedStatement statement, int index, List<TopicPartition> partitions)
+            throws SQLException {
+        statement.setString(index, inbox.consumer());
+        statement.setObject(
+                index + 1, partitions.stream().map(TopicPartition::topic).toArray(String[]::new));
+        statement.setObject(
+                index + 2,
+                partitions.stream().mapToInt(TopicPartition::partition).toArray());
+    }
+}
