@@ -136,8 +136,8 @@
     <it.few.stacks>true</it.few.stacks>
     <class-archives.skip>false</class-archives.skip>
     <postgres.versions>18</postgres.versions>
-    <!-- Test JVMs are short-lived: the optimising compiler costs more than it returns. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+    <!-- Test JVMs are short-lived: the optimising compiler costs more than it returns. Huge pages, on Linux, save page faults. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
 
     <!-- false in a library: it gets a source jar, and a javadoc jar when it is installed or deployed. -->
     <library.skip>true</library.skip>

@@ -1,9 +1,30 @@
 package io.outboxcdc.it;
 
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.sql.SQLException;
+
 class PipelineIT extends PipelineContract {
 
     @Override
     PipelineEnvironment environment() {
         return new LocalEnvironment();
+    }
+
+    // Tagged here, because a tag in the contract would also add them to the container tests of CI.
+
+    @Test
+    @Tag("ci")
+    @Override
+    void aRestartedConnectorMovesTheSlotThoughNoEventComes() throws SQLException {
+        super.aRestartedConnectorMovesTheSlotThoughNoEventComes();
+    }
+
+    @Test
+    @Tag("ci")
+    @Override
+    void aConfigurationThatCannotStartIsMendedByTheNextOne() throws SQLException {
+        super.aConfigurationThatCannotStartIsMendedByTheNextOne();
     }
 }

@@ -6,7 +6,10 @@ import java.util.List;
 public enum JvmProfile {
 
     /** Small heaps and the quick compiler alone: half the processor time of a usual start. For demos and tests. */
-    QUICK_START("256m", "320m", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"),
+    QUICK_START(
+            "256m",
+            "320m",
+            "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages"),
 
     /** Room and the full compiler, for measuring how much the pipeline carries. */
     THROUGHPUT("512m", "768m", "-XX:+UseG1GC"),

@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.it.sql.SimulatedWorker.Row;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,7 @@ class HoldLedgerIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("ci")
     void everyAggregateArrivesWholeAndInOrder(int seed) throws Exception {
         Random random = new Random(seed);
         boolean exactlyOnce = seed % 2 == 0;

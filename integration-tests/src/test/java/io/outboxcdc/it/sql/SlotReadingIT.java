@@ -23,6 +23,7 @@ import io.outboxcdc.admin.internal.state.Thresholds;
 import io.outboxcdc.admin.internal.state.TimeLag;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +46,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 /** What the monitor reads as a role with pg_monitor alone, from servers that are really in the state. */
+@Tag("ci")
 class SlotReadingIT extends EachPostgresVersion {
 
     private static final Map<String, String> SETTINGS = Map.of(
@@ -128,6 +130,7 @@ class SlotReadingIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void aFreshOutboxIsReadWhole() throws SQLException {
         database.run(Events.INSERT);
 
@@ -320,6 +323,7 @@ class SlotReadingIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void aSlotPastTheServersLimitIsLost() throws SQLException {
         database.run("CREATE TABLE noise (filler text)");
         long safe = requireNonNull(read().slots().get("outbox")).safeWalSize().orElseThrow();
