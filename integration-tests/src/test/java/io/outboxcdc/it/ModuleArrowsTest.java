@@ -265,6 +265,7 @@ class ModuleArrowsTest {
                 .onlyDependOnClassesThat(resideInAnyPackage(
                         "io.outboxcdc.admin.internal.state..",
                         "io.outboxcdc.admin..",
+                        "io.outboxcdc.sql.internal.task..",
                         "org.postgresql.replication",
                         "java..",
                         "org.jspecify.annotations.."));

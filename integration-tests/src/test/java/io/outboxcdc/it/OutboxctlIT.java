@@ -191,6 +191,10 @@ class OutboxctlIT {
 
             eventsThatWaitForAnotherConnectorAreNotTaken(database);
             missingRightsAreNamedBeforeAnythingStarts(database);
+
+            Outboxctl again =
+                    Outboxctl.start("demo", "--events", "1", "--exit", "--take-slot", "--jdbc-url", database.jdbcUrl());
+            assertThat(again.awaitExit(LONG_ENOUGH)).as(again.everything()).isZero();
         }
     }
 

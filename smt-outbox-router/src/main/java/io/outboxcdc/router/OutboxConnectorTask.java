@@ -102,6 +102,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         guard = DeliveryGuard.install(this, context, config, gate, disabled);
         // Without the guard, a commit can overtake its offset.
         exactlyOnce = guard.filter(DeliveryGuard::isTransactional).isPresent();
+        continuity.deliverTo(guard.flatMap(DeliveryGuard::losses), exactlyOnce);
         guard.flatMap(DeliveryGuard::outageWait).ifPresent(gate::waitWith);
         if (exactlyOnce) {
             guard.orElseThrow().beforeCommit(gate.deferUntilCommit());
@@ -131,6 +132,11 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
                 continuity.start(settings, postgres, snapshotter, () -> committed.loaded(storedOffset()), offsetLabels);
         StreamSettings stream = StreamSettings.of(settings, postgres);
         gate.start(stream, settings.asMap(), start, exactlyOnce);
+        if (continuity.lacksReceipt()) {
+            disabled.add(Safeguard.KAFKA_RECEIPT, "the task cannot record Kafka's acknowledgements in the database");
+        } else {
+            disabled.remove(Safeguard.KAFKA_RECEIPT);
+        }
         if (stream.slotMayLead()) {
             disabled.add(Safeguard.GAP_DETECTION, "Debezium may move the slot past the offset");
         }

@@ -77,6 +77,29 @@ final class GivenPostgres {
         }
     }
 
+    /** Records that the slot continues on a new Kafka cluster without its earlier events, which the task would otherwise refuse. */
+    static void takeSlot(PostgresAddress address, String slot) {
+        try (Connection connection = address.connect();
+                PreparedStatement columns = connection.prepareStatement("""
+                        SELECT array_agg(attname) @> '{receipt}' FROM pg_attribute
+                        WHERE attrelid = to_regclass('public.outbox_slot') AND has_column_privilege(attrelid, attnum, 'UPDATE')
+                        HAVING array_agg(attname) @> '{delivered_lsn}'""");
+                ResultSet recorded = columns.executeQuery()) {
+            if (recorded.next()) {
+                try (PreparedStatement take = connection.prepareStatement(
+                        """
+                        WITH taken AS (UPDATE public.outbox_slot SET %s WHERE slot_name = ? AND delivered_at > registered_at RETURNING *)
+                        INSERT INTO public.outbox_slot_log (action, slot_name, to_lsn, lost)
+                        SELECT 'advance', slot_name, delivered_lsn, 'taken by a temporary Kafka cluster' FROM taken""".formatted(recorded.getBoolean(1) ? "receipt = NULL" : "delivered_lsn = delivered_lsn"))) {
+                    take.setString(1, slot);
+                    take.execute();
+                }
+            }
+        } catch (SQLException e) {
+            throw new StackException("Cannot take the slot '%s' in %s: %s".formatted(slot, address, firstLine(e)), e);
+        }
+    }
+
     private static String firstLine(SQLException e) {
         return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
     }

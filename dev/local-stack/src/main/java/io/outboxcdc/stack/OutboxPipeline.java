@@ -129,6 +129,9 @@ public final class OutboxPipeline implements AutoCloseable {
             GivenPostgres.checkNoSlotIsTaken(given, SLOT);
         }
         prepare(given, given.user(), home, consent.applySql());
+        if (consent.takeSlot()) {
+            GivenPostgres.takeSlot(given, SLOT);
+        }
     }
 
     @SuppressWarnings("deprecation") // The local stack runs exactly the configuration that the facade assumes.

@@ -36,6 +36,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("faults")
 class ContinuityMatrixIT {
 
+    private static final String STATES = System.getProperty("outbox.faults.states", ".*");
     private static final Map<String, String> SETTINGS = Map.of("max_wal_senders", "30", "max_replication_slots", "20");
 
     private final Random random = new Random(Long.getLong("outbox.faults.seed", 7));
@@ -50,15 +51,21 @@ class ContinuityMatrixIT {
 
     @Test
     void exactlyOnceNeverLeavesAGap() throws Exception {
-        run(Profile.EXACTLY_ONCE);
+        run(Profile.EXACTLY_ONCE, STATES);
     }
 
     @Test
     void atLeastOnceNeverLeavesAGap() throws Exception {
-        run(Profile.AT_LEAST_ONCE);
+        run(Profile.AT_LEAST_ONCE, STATES);
     }
 
-    private void run(Profile profile) throws Exception {
+    @Test
+    @Tag("ci")
+    void neitherAFailoverNorAnAdvancedSlotLeavesAGap() throws Exception {
+        run(Profile.EXACTLY_ONCE, "FAILED_OVER|ADVANCED");
+    }
+
+    private void run(Profile profile, String states) throws Exception {
         try (TestServer older = start("older");
                 ServiceAddress address = ServiceAddress.leadingTo(older.port());
                 FaultStack stack = FaultStack.startOn(address.postgres(), profile);
@@ -81,7 +88,7 @@ class ContinuityMatrixIT {
                 deliveredEarlier.put(kind, List.copyOf(topic(kind.topic())));
             }
             for (ServerState state : ServerState.values()) {
-                if (state.name().matches(System.getProperty("outbox.faults.states", ".*"))) {
+                if (state.name().matches(states)) {
                     try (TestServer server = startCopy(
                             state.disk.isOlder() ? "older" : "current", state.name(), state.disk.isPromoted())) {
                         address.leadTo(server.port());

@@ -114,6 +114,7 @@ public record SlotContext(Server server, Optional<ReplicationSlot> slot, Optiona
     /** An unknown timeline is 0. */
     public OffsetCheck offsetCheck(Pipeline pipeline, int timeline) {
         return new OffsetCheck(
+                connector.map(Connector::name).orElse(""),
                 pipeline,
                 slot,
                 server.registration(),

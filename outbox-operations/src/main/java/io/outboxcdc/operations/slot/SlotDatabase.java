@@ -119,8 +119,14 @@ public final class SlotDatabase {
         return false;
     }
 
-    /** Whether the connector may have streamed after a manual advance or recreation that no replay has repaired. True without an audit log. */
+    /**
+     * Whether delivered events may follow missing ones: Kafka lost records, or the connector may have streamed after a manual advance or
+     * recreation that no replay has repaired. True without an audit log.
+     */
     public boolean mayHavePassedGap() throws SQLException {
+        if (registry().read().stream().anyMatch(SlotRegistration::lostByKafka)) {
+            return true;
+        }
         for (TableId outbox : outboxes) {
             TableId log = Sql.related(outbox, "slot_log");
             if (!Sql.exists(connection, log, "to_lsn")

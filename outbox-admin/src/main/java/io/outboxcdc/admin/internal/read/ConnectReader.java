@@ -11,6 +11,8 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.Safeguard;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +24,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** Reads a Connect cluster: all connectors in one request, and the offsets of those that are watched. Not thread-safe. */
@@ -188,7 +193,8 @@ public final class ConnectReader {
         return Optional.empty();
     }
 
-    private static StoredOffset offset(JsonNode json) {
+    /** Parses one source offset. */
+    public static StoredOffset offset(JsonNode json) {
         Optional<Instant> time = json.path("ts_usec").canConvertToLong()
                 ? Optional.of(Instant.EPOCH.plus(json.path("ts_usec").asLong(), ChronoUnit.MICROS))
                 : Optional.empty();
@@ -205,7 +211,16 @@ public final class ConnectReader {
                         flag(json, "exactly_once"),
                         Optional.of(json.path("offset_flush_interval_ms").asLong())
                                 .filter(millis -> millis > 0)
-                                .map(Duration::ofMillis)));
+                                .map(Duration::ofMillis)),
+                safeguardsOff(json));
+    }
+
+    private static Set<Safeguard> safeguardsOff(JsonNode json) {
+        List<String> names = List.of(json.path(Safeguard.OFFSET_LABEL).asText().split(",", -1));
+        return Stream.of(Safeguard.values())
+                .filter(each -> names.contains(each.name())
+                        || (each == Safeguard.GAP_DETECTION && json.has(GapRule.SLOT_MAY_LEAD_LABEL)))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private static Optional<Boolean> flag(JsonNode json, String field) {

@@ -174,6 +174,7 @@ public record Observation(
         return server.value()
                 .flatMap(facts -> connectorFacts()
                         .map(found -> new OffsetCheck(
+                                found.name(),
                                 Pipeline.of(found.config()),
                                 slot().map(SlotFacts::slot),
                                 Optional.ofNullable(facts.registered().get(expected.slot())),

@@ -2,16 +2,18 @@ package io.outboxcdc.admin.internal.state;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.SlotRow;
 
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
- * Compares a stored offset with the slot and the server, by the rules of docs/concepts/guarantees.md#continuity. The task also reads
+ * Compares a stored offset with the slot and the server, by the task's {@link GapRule}. The task also asks Kafka and reads
  * the slot's contents, so it can find a gap that the positions do not show. While a connector runs, read the slot first, then the
  * offset, then the end of the WAL.
  */
 public record OffsetCheck(
+        String connector,
         Pipeline pipeline,
         Optional<ReplicationSlot> slot,
         Optional<SlotRegistration> registration,
@@ -50,19 +52,20 @@ public record OffsetCheck(
         if (slot.isEmpty() || slot.get().lost()) {
             return slot.isEmpty() ? Result.SLOT_MISSING : Result.SLOT_LOST;
         }
-        if (unaccounted().isPresent()) {
-            return gap().isPresent() ? Result.GAP : Result.TRUSTED;
-        }
-        return isForked() ? Result.FORKED : Result.COVERED;
+        return switch (rule().map(GapRule::result).orElse(GapRule.Result.COVERED)) {
+            case GAP -> Result.GAP;
+            case TRUSTED -> Result.TRUSTED;
+            case COVERED -> isForked() ? Result.FORKED : Result.COVERED;
+        };
     }
 
     /** The WAL that the slot has passed without evidence of delivery. */
     public Optional<Gap> gap() {
-        boolean driverConfirms =
-                pipeline.settings().keyword("lsn.flush.mode", "").equals("connector_and_driver");
-        boolean accepted = offset.isEmpty()
-                && registration.filter(SlotRegistration::movedOnPurpose).isPresent();
-        return driverConfirms || accepted ? Optional.empty() : unaccounted();
+        // Kafka may have lost any event since the registration.
+        Optional<Lsn> lostFrom =
+                registration.filter(SlotRegistration::lostByKafka).map(SlotRegistration::position);
+        return rule().filter(rule -> rule.result() == GapRule.Result.GAP)
+                .map(rule -> new Gap(new Lsn(rule.slot()), lostFrom.orElse(new Lsn(rule.established()))));
     }
 
     /** The offset's position, if it is past the end of the WAL. */
@@ -75,15 +78,14 @@ public record OffsetCheck(
                 .isPresent();
     }
 
-    private Optional<Gap> unaccounted() {
-        Optional<Lsn> confirmed = slot.flatMap(Lsn::confirmed);
-        return Stream.of(
-                        offset.flatMap(StoredOffset::farthest).or(() -> registration.map(SlotRegistration::position)),
-                        registration.flatMap(SlotRegistration::delivered))
-                .flatMap(Optional::stream)
-                .max(Lsn::compareTo)
-                .flatMap(delivered -> confirmed
-                        .filter(position -> position.isAfter(delivered))
-                        .map(position -> new Gap(position, delivered)));
+    private Optional<GapRule> rule() {
+        // Only the task knows whether its Debezium has lsn.flush.mode, and it says so in the offset.
+        boolean mayLead = GapRule.letsSlotLead(option -> pipeline.settings().keyword(option, ""), true)
+                || offset.filter(StoredOffset::slotMayLead).isPresent();
+        Optional<SlotRow> row = registration.map(SlotRegistration::row);
+        long stored = offset.flatMap(StoredOffset::farthest).map(Lsn::position).orElse(0L);
+        return slot.flatMap(Lsn::confirmed)
+                .map(confirmed -> new GapRule(
+                        connector, confirmed.position(), stored, row, GapRule.Kafka.recordedIn(row), mayLead));
     }
 }

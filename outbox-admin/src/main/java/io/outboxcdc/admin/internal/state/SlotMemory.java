@@ -218,7 +218,13 @@ public record SlotMemory(
         }
         Lsn delivered =
                 stored.filter(position -> position.isAfter(unread.get())).orElse(unread.get());
+        // A task may have started and stopped between two samples.
+        Optional<SlotRegistration> known =
+                Optional.ofNullable(server.registered().get(slot.name()));
         return slot.confirmed()
+                .filter(position -> known.flatMap(SlotRegistration::delivered)
+                        .map(position::isAfter)
+                        .orElse(true))
                 .filter(position -> position.isAfter(delivered))
                 .map(position -> new Gap(position, delivered));
     }

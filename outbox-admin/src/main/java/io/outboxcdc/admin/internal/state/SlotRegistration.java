@@ -1,5 +1,9 @@
 package io.outboxcdc.admin.internal.state;
 
+import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.Receipt;
+import io.outboxcdc.sql.internal.task.SlotRow;
+
 import java.time.Instant;
 import java.util.Optional;
 
@@ -20,9 +24,50 @@ public record SlotRegistration(
         boolean replayPending,
         boolean recovering,
         Optional<Lsn> delivered,
-        boolean movedOnPurpose) {
+        boolean movedOnPurpose,
+        Optional<Receipt> receipt) {
 
-    /** The position up to which no event is missing. */
+    /** One without a receipt. */
+    public SlotRegistration(
+            String publication,
+            Lsn position,
+            Instant at,
+            boolean replayPending,
+            boolean recovering,
+            Optional<Lsn> delivered,
+            boolean movedOnPurpose) {
+        this(publication, position, at, replayPending, recovering, delivered, movedOnPurpose, Optional.empty());
+    }
+
+    public static SlotRegistration of(SlotRow row, boolean recovering) {
+        return new SlotRegistration(
+                row.publication(),
+                new Lsn(row.registered()),
+                row.registeredAt(),
+                row.replayPending(),
+                recovering,
+                Optional.of(row.delivered()).filter(lsn -> lsn != 0).map(Lsn::new),
+                row.movedOnPurpose(),
+                row.receipt());
+    }
+
+    SlotRow row() {
+        return new SlotRow(
+                publication,
+                position.position(),
+                at,
+                replayPending,
+                delivered.map(Lsn::position).orElse(0L),
+                movedOnPurpose,
+                receipt);
+    }
+
+    /** Whether a task has found that Kafka lacks delivered events, which can precede others that it still has. */
+    public boolean lostByKafka() {
+        return GapRule.Kafka.recordedIn(Optional.of(row())) == GapRule.Kafka.LOST;
+    }
+
+    /** The position that the slot reached by being read. */
     public Lsn established() {
         return delivered.filter(recorded -> recorded.isAfter(position)).orElse(position);
     }

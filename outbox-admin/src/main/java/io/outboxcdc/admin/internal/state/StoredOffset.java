@@ -1,9 +1,11 @@
 package io.outboxcdc.admin.internal.state;
 
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.sql.internal.task.Safeguard;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -26,7 +28,8 @@ public record StoredOffset(
         Optional<Divergence> divergence,
         Optional<Boolean> deliveryGuard,
         Optional<String> systemIdentifier,
-        WorkerSettings worker) {
+        WorkerSettings worker,
+        Set<Safeguard> safeguardsOff) {
 
     /** An offset that does not record the worker's settings. */
     public StoredOffset(
@@ -47,7 +50,8 @@ public record StoredOffset(
                 divergence,
                 deliveryGuard,
                 systemIdentifier,
-                WorkerSettings.UNKNOWN);
+                WorkerSettings.UNKNOWN,
+                Set.of());
     }
 
     /** An offset with only Debezium's fields. */
@@ -62,7 +66,8 @@ public record StoredOffset(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                WorkerSettings.UNKNOWN);
+                WorkerSettings.UNKNOWN,
+                Set.of());
     }
 
     public StoredOffset(Optional<Lsn> committed, Optional<Lsn> processed, Optional<Lsn> latest) {
@@ -71,6 +76,11 @@ public record StoredOffset(
 
     public Optional<Lsn> farthest() {
         return Stream.of(committed, processed, latest).flatMap(Optional::stream).max(Lsn::compareTo);
+    }
+
+    /** Whether the task that stored it allowed the slot to pass it. */
+    boolean slotMayLead() {
+        return safeguardsOff.contains(Safeguard.GAP_DETECTION);
     }
 
     /** A copy at another position, with the same labels. */
@@ -84,7 +94,8 @@ public record StoredOffset(
                 divergence,
                 deliveryGuard,
                 systemIdentifier,
-                worker);
+                worker,
+                safeguardsOff);
     }
 
     /** Whether the task will compare it with the server's history before reading. Older plugins store no timeline, and do not. */

@@ -2,6 +2,7 @@ package io.outboxcdc.admin.internal.state;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.sql.internal.task.Receipt;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.replication.LogSequenceNumber;
@@ -49,6 +50,7 @@ class OffsetCheckTest {
         Optional<LogSequenceNumber> confirmed = Optional.ofNullable(slot).map(LogSequenceNumber::valueOf);
 
         OffsetCheck check = new OffsetCheck(
+                "outbox",
                 Pipeline.of(Map.of("connector.class", "OutboxConnector", "lsn.flush.mode", flushMode)),
                 confirmed.map(at -> new ReplicationSlot(
                         "pgoutput", "shop", Optional.empty(), "", slot == 0, false, false, confirmed, confirmed)),
@@ -59,7 +61,8 @@ class OffsetCheckTest {
                         false,
                         false,
                         Optional.ofNullable(delivered).map(Lsn::new),
-                        moved)),
+                        moved,
+                        Optional.ofNullable(delivered).map(at -> new Receipt("outbox", "A", at, false, "", "{}")))),
                 stored.map(at -> new StoredOffset(
                         stored,
                         stored,

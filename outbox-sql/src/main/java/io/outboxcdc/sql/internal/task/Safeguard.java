@@ -11,6 +11,9 @@ public enum Safeguard {
     GAP_DETECTION(
             "the task resumes at a slot that is past its offset, without reporting a gap",
             "Use Debezium 3.4 or later with lsn.flush.mode=connector and the default offset.mismatch.strategy."),
+    KAFKA_RECEIPT(
+            "the task may not notice when Kafka loses records that it has acknowledged",
+            "Run outboxctl schema apply, connect to the primary, keep the delivery guard and acks=all, and restart the task."),
     TOPIC_LIMITS(
             "an event that exceeds its topic's limits fails the task instead of becoming a dead letter",
             "Grant DescribeConfigs on the connector's topics, and restart the task."),

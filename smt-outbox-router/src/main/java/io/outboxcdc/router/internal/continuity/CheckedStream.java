@@ -3,10 +3,9 @@ package io.outboxcdc.router.internal.continuity;
 import io.outboxcdc.router.internal.offset.LabelledOffset;
 import io.outboxcdc.router.internal.offset.SourceOffset;
 import io.outboxcdc.router.internal.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -19,27 +18,25 @@ import java.util.Objects;
  */
 final class CheckedStream {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CheckedStream.class);
-
     private final StreamSettings settings;
     private final ServerFacts server;
-    private final SlotRegistry registry;
+    private final ReceiptWriter receipts;
     private final Map<String, Object> labels;
     private volatile long start;
     private volatile long confirmed;
-    private volatile long attempted;
+    private volatile Map<String, ?> lastStored = Map.of();
     private volatile boolean verified;
 
     /** {@code start} is 0 if Debezium is about to create the slot. */
     CheckedStream(
             StreamSettings settings,
             ServerFacts server,
-            SlotRegistry registry,
+            ReceiptWriter receipts,
             Map<String, Object> labels,
             long start) {
         this.settings = settings;
         this.server = server;
-        this.registry = registry;
+        this.receipts = receipts;
         this.labels = labels;
         this.start = start;
     }
@@ -62,14 +59,14 @@ final class CheckedStream {
                     || !reader.startedAt().equals(server.startedAt())
                     || (start != 0 && slot.confirmed() > start && !settings.slotMayLead())
                     || (streams && !slot.active() && !reader.hasWalSenderSince(server.nowMicros()))) {
-                throw new RetriableException(
-                        "The server or slot " + settings.slot() + " changed while the task connected.");
+                throw new RetriableException(TaskCode.SERVER_CHANGED.message(
+                        "The server or slot " + settings.slot() + " changed while the task connected."));
             }
             if (start == 0) {
                 start = slot.confirmed();
             }
             if (streams) {
-                registry.recordDelivered(session, settings.slot(), start);
+                receipts.start(session, start);
                 verified = true;
             }
         }
@@ -90,31 +87,16 @@ final class CheckedStream {
         if (!verified) {
             return Map.of();
         }
-        long position = new OffsetLabels(labels).isOfSameStream(stored)
-                ? StoredPosition.of(stored).map(StoredPosition::commit).orElse(start)
-                : start;
+        if (new OffsetLabels(labels).isOfSameStream(stored)) {
+            lastStored = stored;
+        }
+        long position =
+                StoredPosition.of(lastStored).map(StoredPosition::commit).orElse(start);
         confirmed = Math.max(confirmed, Math.max(start, position));
         return SourceOffset.startingAt(Map.of(), confirmed, 0);
     }
 
-    /** Tries each position once, because a stopping task has little time. */
     void recordPosition() {
-        long position = confirmed;
-        if (position <= Math.max(start, attempted)
-                || server.registration().isEmpty()
-                || server.startedAt().isEmpty()) {
-            return;
-        }
-        attempted = position;
-        try (Session session = Session.impatient(settings)) {
-            if (new ServerReader(session).startedAt().equals(server.startedAt())) {
-                registry.recordDelivered(session, settings.slot(), position);
-            }
-        } catch (SQLException e) {
-            LOG.info(
-                    "Cannot record the position of slot {} (SQLSTATE {}). The stored offset has it.",
-                    settings.slot(),
-                    e.getSQLState());
-        }
+        receipts.stop(verified ? Math.max(start, confirmed) : 0, lastStored);
     }
 }

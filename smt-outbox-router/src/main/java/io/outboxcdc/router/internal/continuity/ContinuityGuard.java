@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.continuity;
 import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.spi.snapshot.Snapshotter;
+import io.outboxcdc.router.internal.acks.LossDetector;
 import io.outboxcdc.router.internal.continuity.Decision.Abandoned;
 import io.outboxcdc.router.internal.continuity.Decision.Resume;
 import io.outboxcdc.router.internal.continuity.Decision.StartAt;
@@ -11,6 +12,7 @@ import io.outboxcdc.router.internal.offset.LsnTally;
 import io.outboxcdc.router.internal.offset.ResumePoint;
 import io.outboxcdc.router.internal.offset.SourceOffset;
 import io.outboxcdc.router.internal.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -34,6 +36,9 @@ public final class ContinuityGuard {
     private Optional<ResumePoint> resumePoint = Optional.empty();
     private Optional<SnapshotOverlap> overlap = Optional.empty();
     private LsnTally tally = new LsnTally();
+    private Optional<LossDetector> detector = Optional.empty();
+    private boolean exactlyOnce;
+    private boolean lacksReceipt;
     private boolean snapshotting;
     private boolean snapshotQueued;
     private long checkedNanos;
@@ -50,6 +55,12 @@ public final class ContinuityGuard {
     public record Start(
             Map<String, ?> offset, boolean established, Map<String, ?> stored, long position, boolean skipsAhead) {}
 
+    /** To be called before the first start. Without a detector, the task's receipts prove nothing about Kafka. */
+    public void deliverTo(Optional<LossDetector> kafka, boolean transactional) {
+        detector = kafka;
+        exactlyOnce = transactional;
+    }
+
     /** Keeps the reconnect that follows a snapshot from taking another. */
     public Configuration effective(Configuration config) {
         return snapshotTaken() ? config.edit().with("snapshot.mode", "no_data").build() : config;
@@ -63,12 +74,17 @@ public final class ContinuityGuard {
             Supplier<Map<String, ?>> storedOffset,
             Map<String, Object> otherLabels) {
         StreamSettings settings = StreamSettings.of(config, parsed);
+        detector.ifPresent(kafka -> kafka.failWith(loss -> StartCheck.failure(settings, Continuity.lostByKafka(loss))));
         StartCheck check;
         try {
-            check = StartCheck.run(settings, storedOffset, snapshotter.shouldSnapshotOnDataError());
+            check = StartCheck.run(settings, storedOffset, snapshotter, detector);
         } catch (SQLException e) {
             throw unchecked(e);
         }
+        lacksReceipt = check.server().registration().isPresent()
+                && (detector.isEmpty()
+                        || check.server().standby()
+                        || !check.registry().takesReceipts());
         OffsetLabels previous = new OffsetLabels(check.stored());
         Map<String, Object> stored = previous.removed();
         long position = 0;
@@ -88,7 +104,16 @@ public final class ContinuityGuard {
 
         Map<String, Object> labels = previous.next(check.server(), settings.slotMayLead(), abandoned);
         labels.putAll(otherLabels);
-        stream = Optional.of(new CheckedStream(settings, check.server(), check.registry(), labels, position));
+        ReceiptWriter receipts = new ReceiptWriter(
+                settings,
+                check,
+                new ReceiptJson.Author(
+                        settings.connector(), check.kafka().cluster(), exactlyOnce, new OffsetLabels(labels).stream()),
+                detector,
+                Optional.ofNullable(config.getString("topic.heartbeat.name"))
+                        .filter(name -> !name.isBlank())
+                        .orElse(config.getString("topic.heartbeat.prefix", "__debezium-heartbeat") + "."));
+        stream = Optional.of(new CheckedStream(settings, check.server(), receipts, labels, position));
         boolean unfinished = SourceOffset.isOfUnfinishedSnapshot(stored) && !snapshotTaken();
         boolean snapshot = unfinished || snapshotter.shouldSnapshotData(!stored.isEmpty(), false);
         // A slot that Debezium creates begins exactly at its snapshot.
@@ -112,13 +137,18 @@ public final class ContinuityGuard {
                                                 .orElse(0L)));
     }
 
+    /** Whether the last start found a registered slot for which it cannot keep a receipt. */
+    public boolean lacksReceipt() {
+        return lacksReceipt;
+    }
+
     /** Suspends retention, and returns the failure for a gap that another check has found. */
     public static ConnectException gap(StreamSettings settings, String problem) throws SQLException {
         try (Session session = Session.plain(settings)) {
             SlotRegistry registry = SlotRegistry.find(session, settings);
             return StartCheck.failure(
                     settings,
-                    new Decision.Fail(Decision.Code.OFFSET_GAP, problem),
+                    new Decision.Fail(TaskCode.OFFSET_GAP, problem),
                     registry,
                     registry.read(session, settings.slot()));
         }

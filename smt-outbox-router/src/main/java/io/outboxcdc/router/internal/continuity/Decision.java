@@ -1,5 +1,7 @@
 package io.outboxcdc.router.internal.continuity;
 
+import io.outboxcdc.sql.internal.task.TaskCode;
+
 import java.util.Optional;
 
 /** What the task does at a start. */
@@ -21,18 +23,10 @@ sealed interface Decision {
     /** No slot was ever known: Debezium creates it. */
     record CreateSlot() implements Decision {}
 
-    record Wait(String reason) implements Decision {}
+    record Wait(TaskCode code, String reason) implements Decision {}
 
-    record Fail(Code code, String problem) implements Decision {}
+    record Fail(TaskCode code, String problem) implements Decision {}
 
     /** The part of a former history that was delivered, and that this server may not have. */
     record Abandoned(long from, long to) {}
-
-    enum Code {
-        SLOT_MISSING,
-        SLOT_LOST,
-        OFFSET_GAP,
-        OFFSET_OF_ANOTHER_SERVER,
-        SHARD_CUTOVER_GAP
-    }
 }

@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.continuity;
 
 import io.outboxcdc.router.internal.offset.SourceOffset;
+import io.outboxcdc.sql.internal.task.GapRule;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,7 +16,7 @@ record OffsetLabels(Map<String, ?> offset) {
     private static final String SYSTEM_ID = "outbox_system_id";
     private static final String TIMELINE = "outbox_timeline";
     private static final String STREAM = "outbox_stream";
-    private static final String SLOT_MAY_LEAD = "outbox_slot_may_lead";
+    private static final String SLOT_MAY_LEAD = GapRule.SLOT_MAY_LEAD_LABEL;
     private static final String ABANDONED_FROM = "outbox_abandoned_from";
     private static final String ABANDONED_TO = "outbox_abandoned_to";
     private static final String ABANDONED_AT = "outbox_abandoned_at";
@@ -33,6 +34,10 @@ record OffsetLabels(Map<String, ?> offset) {
 
     boolean slotMayLead() {
         return offset.containsKey(SLOT_MAY_LEAD);
+    }
+
+    String stream() {
+        return String.valueOf(offset.get(STREAM));
     }
 
     boolean isOfSameStream(Map<String, ?> other) {

@@ -39,7 +39,9 @@ record ServerReader(Session session) {
                         startedAt(),
                         now,
                         slot,
-                        registry.read(session, slotName)));
+                        registry.read(session, slotName),
+                        hasDecoded(slotName),
+                        registry.isRecordable()));
     }
 
     Optional<Slot> slot(String name) throws SQLException {
@@ -79,6 +81,14 @@ record ServerReader(Session session) {
         return session.ifAllowed("""
                 SELECT EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'walsender' AND usename = session_user
                     AND extract(epoch FROM backend_start) * 1000000 > ?)""", row -> row.getBoolean(1), micros).orElse(false);
+    }
+
+    private boolean hasDecoded(String slot) throws SQLException {
+        return session.ifAllowed(
+                        "SELECT total_txns > 0 FROM pg_stat_replication_slots WHERE slot_name = ?",
+                        row -> row.getBoolean(1),
+                        slot)
+                .orElse(false);
     }
 
     private Map<Long, Long> forks(long timeline) throws SQLException {

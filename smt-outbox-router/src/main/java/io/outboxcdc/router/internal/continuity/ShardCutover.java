@@ -1,7 +1,8 @@
 package io.outboxcdc.router.internal.continuity;
 
-import io.outboxcdc.router.internal.continuity.ServerFacts.Registration;
 import io.outboxcdc.router.internal.continuity.ServerFacts.Slot;
+import io.outboxcdc.sql.internal.task.SlotRow;
+import io.outboxcdc.sql.internal.task.TaskCode;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.Optional;
 record ShardCutover(boolean prepared, List<FormerSlot> former) {
 
     record FormerSlot(
-            String name, long closedAt, Optional<Slot> slot, Optional<Registration> registration, boolean streaming) {}
+            String name, long closedAt, Optional<Slot> slot, Optional<SlotRow> registration, boolean streaming) {}
 
     private static final String OWN =
             "SELECT coalesce(obj_description(oid, 'pg_publication'), '') FROM pg_publication WHERE pubname = ?";
@@ -51,7 +52,8 @@ record ShardCutover(boolean prepared, List<FormerSlot> former) {
     /** Why the shard cannot read yet. {@code delivered} is how far it has read already. */
     Optional<Decision> obstacle(long delivered) {
         if (prepared) {
-            return Optional.of(new Decision.Wait("SHARD_CUTOVER_PENDING: reshard_1_switch.sql has not been applied"));
+            return Optional.of(
+                    new Decision.Wait(TaskCode.SHARD_CUTOVER_PENDING, "reshard_1_switch.sql has not been applied"));
         }
         return former.stream()
                 .filter(slot -> delivered <= slot.closedAt())
@@ -61,7 +63,7 @@ record ShardCutover(boolean prepared, List<FormerSlot> former) {
 
     private static Optional<Decision> obstacle(FormerSlot former) {
         // The operator unregisters a former slot after replaying its events.
-        Registration known = former.registration().orElse(null);
+        SlotRow known = former.registration().orElse(null);
         Optional<Slot> usable = former.slot().filter(slot -> !slot.lost());
         boolean drained =
                 usable.filter(slot -> slot.confirmed() >= former.closedAt()).isPresent();
@@ -73,10 +75,11 @@ record ShardCutover(boolean prepared, List<FormerSlot> former) {
         }
         if (usable.isEmpty() || (known != null && known.replayPending())) {
             return Optional.of(new Decision.Fail(
-                    Decision.Code.SHARD_CUTOVER_GAP,
-                    "follows slot " + former.name() + ", which lost or skipped events"));
+                    TaskCode.SHARD_CUTOVER_GAP, "follows slot " + former.name() + ", which lost or skipped events"));
         }
-        return Optional.of(new Decision.Wait("SHARD_CUTOVER_PENDING: the connector of slot " + former.name()
-                + " has to run and deliver up to " + Continuity.text(former.closedAt())));
+        return Optional.of(new Decision.Wait(
+                TaskCode.SHARD_CUTOVER_PENDING,
+                "the connector of slot " + former.name() + " has to run and deliver up to "
+                        + Continuity.text(former.closedAt())));
     }
 }

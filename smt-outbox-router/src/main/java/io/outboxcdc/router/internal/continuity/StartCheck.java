@@ -1,8 +1,12 @@
 package io.outboxcdc.router.internal.continuity;
 
-import io.outboxcdc.router.internal.continuity.Decision.Code;
+import io.debezium.spi.snapshot.Snapshotter;
+import io.outboxcdc.router.internal.acks.LossDetector;
 import io.outboxcdc.router.internal.continuity.Decision.Fail;
 import io.outboxcdc.router.internal.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.SlotRow;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 
@@ -12,14 +16,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The facts of one start, and the decision about them. */
-record StartCheck(Map<String, ?> stored, ServerFacts server, SlotRegistry registry, Decision decision) {
+record StartCheck(
+        Map<String, ?> stored, ServerFacts server, SlotRegistry registry, KafkaEvidence kafka, Decision decision) {
 
-    /**
-     * Returns only if the task may read.
-     *
-     * @param snapshotsAfterGap whether {@code snapshot.mode} asks for a snapshot in place of a failure
-     */
-    static StartCheck run(StreamSettings settings, Supplier<Map<String, ?>> offset, boolean snapshotsAfterGap)
+    /** Returns only if the task may read. */
+    static StartCheck run(
+            StreamSettings settings,
+            Supplier<Map<String, ?>> offset,
+            Snapshotter snapshotter,
+            Optional<LossDetector> detector)
             throws SQLException {
         StartCheck check;
         boolean probed;
@@ -28,36 +33,41 @@ record StartCheck(Map<String, ?> stored, ServerFacts server, SlotRegistry regist
             ServerFacts server = new ServerReader(session).read(settings.slot(), registry);
             // After the slot: a predecessor stores an offset before it confirms it.
             Map<String, ?> stored = offset.get();
+            KafkaEvidence kafka =
+                    KafkaEvidence.read(detector, server.registration().flatMap(SlotRow::receipt));
             SlotProbe probe = new SlotProbe(session, settings);
+            Continuity continuity = new Continuity(
+                    settings.connector(),
+                    stored,
+                    server,
+                    kafka,
+                    settings.slotMayLead(),
+                    settings.pgoutput() ? Optional.of(probe) : Optional.empty());
+            // With a snapshot mode, deleting the offset asks for another snapshot.
+            if (stored.isEmpty() && !snapshotter.shouldSnapshotData(false, false)) {
+                continuity = continuity.with(continuity.offsetOfReceipt());
+            }
             Optional<Decision> cutover = ShardCutover.read(session, settings.publication(), registry)
-                    .obstacle(StoredPosition.of(stored)
+                    .obstacle(StoredPosition.of(continuity.stored())
                             .filter(read -> read.kind() != StoredPosition.Kind.START)
                             .map(StoredPosition::commit)
                             .orElse(0L));
-            Decision decision = cutover.isPresent()
-                    ? cutover.get()
-                    : new Continuity(
-                                    stored,
-                                    server,
-                                    settings.slotMayLead(),
-                                    settings.pgoutput() ? Optional.of(probe) : Optional.empty())
-                            .decide();
+            Decision decision = cutover.isPresent() ? cutover.get() : continuity.decide();
             // These settings ask Debezium to discard an unusable offset. A registered slot is recovered instead.
             if (cutover.isEmpty()
                     && decision instanceof Fail
                     && server.registration().isEmpty()
-                    && (snapshotsAfterGap || settings.trustsSlot())) {
-                stored = Map.of();
-                decision = new Continuity(stored, server, true, Optional.empty()).decide();
+                    && (snapshotter.shouldSnapshotOnDataError() || settings.trustsSlot())) {
+                continuity = continuity.with(Map.of());
+                decision = continuity.decide();
             }
-            check = new StartCheck(stored, server, registry, decision);
+            check = new StartCheck(continuity.stored(), server, registry, kafka, decision);
             probed = probe.wasUsed();
         }
-        if (check.decision instanceof Decision.Wait wait) {
-            throw new RetriableException("Waiting to read slot " + settings.slot() + ": " + wait.reason() + ".");
-        }
-        if (check.decision instanceof Fail fail) {
-            throw failure(settings, fail, check.registry, check.server.registration());
+        check.throwUnlessReadable(settings);
+        if (check.kafka.kafka() == GapRule.Kafka.LOST) {
+            // The slot still holds all that was lost.
+            detector.ifPresent(LossDetector::reset);
         }
         if (probed) {
             // Debezium would wait for slot.retry.delay.ms.
@@ -68,24 +78,54 @@ record StartCheck(Map<String, ?> stored, ServerFacts server, SlotRegistry regist
         return check;
     }
 
+    private void throwUnlessReadable(StreamSettings settings) throws SQLException {
+        String waiting = "Waiting to read slot " + settings.slot() + ": ";
+        if (decision instanceof Decision.Wait wait) {
+            throw new RetriableException(wait.code().message(waiting + wait.reason() + "."));
+        }
+        // An unavailable partition delays only a start that depends on the receipt.
+        if (!kafka.answered()
+                && (decision instanceof Fail fail ? fail.code() == TaskCode.OFFSET_GAP : stored.isEmpty())) {
+            throw new RetriableException(
+                    waiting + "Kafka has not answered for every partition that it was delivered to.");
+        }
+        if (decision instanceof Fail fail) {
+            if (kafka.kafka() == GapRule.Kafka.LOST && fail.code() != TaskCode.OFFSET_OF_ANOTHER_SERVER) {
+                try (Session session = Session.plain(settings)) {
+                    registry.recordLoss(
+                            session,
+                            settings.slot(),
+                            server.registration().orElseThrow().registered(),
+                            kafka);
+                }
+            }
+            throw failure(settings, fail, registry, server.registration());
+        }
+    }
+
+    /** Suspends retention, and returns the task's failure. */
     static ConnectException failure(
-            StreamSettings settings, Fail fail, SlotRegistry registry, Optional<ServerFacts.Registration> registration)
+            StreamSettings settings, Fail fail, SlotRegistry registry, Optional<SlotRow> registration)
             throws SQLException {
         // A wrong address must not suspend the retention of another cluster.
         if (registration.isPresent()
-                && fail.code() != Code.OFFSET_OF_ANOTHER_SERVER
-                && fail.code() != Code.SHARD_CUTOVER_GAP) {
+                && fail.code() != TaskCode.OFFSET_OF_ANOTHER_SERVER
+                && fail.code() != TaskCode.SHARD_CUTOVER_GAP) {
             try (Session session = Session.plain(settings)) {
                 registry.markReplayPending(
-                        session, settings.slot(), registration.get().at());
+                        session, settings.slot(), registration.get().registered());
             }
         }
+        return failure(settings, fail);
+    }
+
+    static ConnectException failure(StreamSettings settings, Fail fail) {
         String recover = "outboxctl slot recover --connector " + settings.connector();
         String repair = switch (fail.code()) {
-            case SLOT_MISSING, SLOT_LOST, OFFSET_GAP -> "Run: " + recover;
             case OFFSET_OF_ANOTHER_SERVER -> "Check database.hostname. If this is the right server, run: " + recover;
             case SHARD_CUTOVER_GAP ->
                 "Run outboxctl slot recreate --replay-since for each new slot: see docs/how-to/scale-out.md";
+            default -> "Run: " + recover;
         };
         return new ConnectException(fail.code() + ": Slot " + settings.slot() + " " + fail.problem() + ". " + repair);
     }

@@ -4,10 +4,11 @@ import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.jdbc.JdbcConfiguration;
 import io.debezium.relational.TableId;
+import io.outboxcdc.sql.internal.task.GapRule;
 
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The connector's settings that continuity depends on.
@@ -28,18 +29,15 @@ public record StreamSettings(
     private static final String FLUSH_MODE = "lsn.flush.mode";
 
     public static StreamSettings of(Configuration config, PostgresConnectorConfig parsed) {
-        boolean trustsSlot =
-                Set.of("trust_slot", "trust_greater_lsn").contains(keyword(config, "offset.mismatch.strategy"));
-        // A Debezium without the option may leave the driver to confirm keepalives.
-        boolean driverConfirms = PostgresConnectorConfig.ALL_FIELDS.fieldWithName(FLUSH_MODE) == null
-                || keyword(config, FLUSH_MODE).equals("connector_and_driver");
+        UnaryOperator<String> options = key -> config.getString(key, "");
+        boolean hasFlushMode = PostgresConnectorConfig.ALL_FIELDS.fieldWithName(FLUSH_MODE) != null;
         return new StreamSettings(
                 config.getString("name", "NAME"),
                 config.getString(PostgresConnectorConfig.SLOT_NAME),
                 config.getString(PostgresConnectorConfig.PUBLICATION_NAME),
                 keyword(config, "plugin.name").equals("pgoutput"),
-                trustsSlot,
-                trustsSlot || driverConfirms,
+                GapRule.trustsSlot(options),
+                GapRule.letsSlotLead(options, hasFlushMode),
                 parsed.getJdbcConfig(),
                 parsed.getTableFilters().dataCollectionFilter()::isIncluded);
     }

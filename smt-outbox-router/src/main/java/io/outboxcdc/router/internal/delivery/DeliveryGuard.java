@@ -1,5 +1,7 @@
 package io.outboxcdc.router.internal.delivery;
 
+import io.outboxcdc.router.internal.acks.KafkaLogs;
+import io.outboxcdc.router.internal.acks.LossDetector;
 import io.outboxcdc.router.internal.output.GuardedChain;
 import io.outboxcdc.router.internal.output.OutageWait;
 import io.outboxcdc.router.internal.output.OutputLimits;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +42,7 @@ public final class DeliveryGuard {
     private final DisabledSafeguards disabled;
     private final boolean transactional;
     private final GuardedProducer producer;
+    private final Optional<LossDetector> losses;
     private final ScheduledExecutorService watchdog;
     private Optional<GuardedChain> chain = Optional.empty();
     private Optional<OutageWait> outageWait = Optional.empty();
@@ -60,6 +64,11 @@ public final class DeliveryGuard {
         catalog = new KafkaTopicCatalog(admin);
         BatchLimit batchLimit = new BatchLimit(config.getInt(ProducerConfig.BATCH_SIZE_CONFIG), catalog);
         producer = new GuardedProducer(original, pending, batchLimit, offsetsTopic);
+        // With fewer acks, an acknowledged record can be past the end that Kafka reports.
+        losses = Set.of("all", "-1").contains(config.getString(ProducerConfig.ACKS_CONFIG))
+                ? Optional.of(new LossDetector(new KafkaLogs(admin, settings)))
+                : Optional.empty();
+        losses.ifPresent(producer::reportTo);
         watchdog = Executors.newSingleThreadScheduledExecutor(work -> {
             Thread thread = new Thread(work, name);
             thread.setDaemon(true);
@@ -119,14 +128,19 @@ public final class DeliveryGuard {
         return Map.of("delivery_guard", installed);
     }
 
-    /** Throws if a write has stalled or a conversion has failed, and lets the router on this thread see the cluster's topics. */
+    /** Throws if a write has stalled or was lost, or a conversion has failed, and lets the router on this thread see the cluster's topics. */
     public void beforePoll() {
+        losses.ifPresent(LossDetector::throwIfLost);
         producer.throwIfStalled();
         chain.ifPresent(GuardedChain::throwIfFailed);
         TopicCatalog.bind(catalog);
         if (catalog.wasDenied()) {
             disabled.add(Safeguard.TOPIC_LIMITS, "Kafka denies access");
         }
+    }
+
+    public Optional<LossDetector> losses() {
+        return losses;
     }
 
     public boolean isTransactional() {

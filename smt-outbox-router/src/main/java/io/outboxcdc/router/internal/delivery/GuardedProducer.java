@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.delivery;
 
+import io.outboxcdc.router.internal.acks.LossDetector;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Wraps the task's producer: commits only acknowledged records, counts pending writes, and names what Kafka rejects. */
 final class GuardedProducer {
@@ -49,6 +51,8 @@ final class GuardedProducer {
     private final Optional<String> offsetsTopic;
     private volatile @Nullable DeliveryException stall;
     private volatile @Nullable DeliveryException rejection;
+    private final AtomicLong sends = new AtomicLong();
+    private volatile @Nullable LossDetector losses;
     private volatile Runnable beforeCommit = () -> {};
 
     GuardedProducer(
@@ -77,6 +81,10 @@ final class GuardedProducer {
                         throw Objects.requireNonNullElse(rejection, e);
                     }
                 });
+    }
+
+    void reportTo(LossDetector detector) {
+        losses = detector;
     }
 
     void beforeCommit(Runnable action) {
@@ -115,14 +123,21 @@ final class GuardedProducer {
     }
 
     private Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+        boolean isOffset = record.topic().equals(offsetsTopic.orElse(null));
         // An offset is one small record, and the connector may lack the ACL to read that topic's limit.
-        if (!record.topic().equals(offsetsTopic.orElse(null)) && batchLimit.startsNewBatch(record)) {
+        if (!isOffset && batchLimit.startsNewBatch(record)) {
             producer.flush();
         }
         PendingWrites.Counter write = pending.start(record.topic());
+        // A lost offset shows by itself, at the next start.
+        LossDetector detector = isOffset ? null : losses;
+        long sequence = sends.incrementAndGet();
         try {
             return producer.send(record, (metadata, error) -> {
                 write.finish();
+                if (detector != null && error == null) {
+                    detector.acknowledged(sequence, metadata);
+                }
                 // With errors.tolerance=all, Connect would skip the records that fail() aborts.
                 if (stall == null) {
                     callback.onCompletion(metadata, error == null ? null : explained(record, error));
@@ -144,6 +159,8 @@ final class GuardedProducer {
         try {
             producer.flush();
             throwIfStalled();
+            // These records would overtake the lost ones.
+            Optional.ofNullable(losses).ifPresent(LossDetector::throwIfLost);
             return forward(method, arguments);
         } finally {
             write.finish();

@@ -1,20 +1,23 @@
 package io.outboxcdc.router.internal.continuity;
 
 import io.outboxcdc.router.internal.continuity.Decision.Abandoned;
-import io.outboxcdc.router.internal.continuity.Decision.Code;
 import io.outboxcdc.router.internal.continuity.Decision.Fail;
 import io.outboxcdc.router.internal.continuity.Decision.Resume;
 import io.outboxcdc.router.internal.continuity.Decision.StartAt;
-import io.outboxcdc.router.internal.continuity.ServerFacts.Registration;
 import io.outboxcdc.router.internal.continuity.ServerFacts.Slot;
 import io.outboxcdc.router.internal.continuity.SlotContents.Begin;
 import io.outboxcdc.router.internal.continuity.SlotContents.End;
 import io.outboxcdc.router.internal.continuity.SlotContents.Mark;
+import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.Receipt;
+import io.outboxcdc.sql.internal.task.SlotRow;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -31,8 +34,10 @@ class ContinuityTest {
 
     private int sharedTransactions = LAST;
     private Map<Long, Long> forks = Map.of();
-    private Optional<Registration> registration = Optional.empty();
+    private Optional<SlotRow> registration = Optional.empty();
     private String system = "1";
+    private boolean decoded = true;
+    private boolean recordable = true;
     private boolean standby;
     private boolean slotMayLead;
 
@@ -86,7 +91,7 @@ class ContinuityTest {
 
         assertThat(decide(offset("COMMIT", 4), 4))
                 .isInstanceOfSatisfying(
-                        Fail.class, fail -> assertThat(fail.code()).isEqualTo(Code.OFFSET_OF_ANOTHER_SERVER));
+                        Fail.class, fail -> assertThat(fail.code()).isEqualTo(TaskCode.OFFSET_OF_ANOTHER_SERVER));
     }
 
     @Test
@@ -108,8 +113,8 @@ class ContinuityTest {
     }
 
     @Test
-    void anOffsetThatWentBackIsHarmlessUpToTheRecordedDelivery() throws SQLException {
-        registration = Optional.of(new Registration(100, 500, true, false, false, false));
+    void anAtLeastOnceOffsetThatWentBackIsHarmlessUpToTheReceipt() throws SQLException {
+        registration = registered(100, 500, false, false);
 
         assertThat(position(decide(offset("COMMIT", 2), 5))).isEqualTo(500);
         assertThat(decide(offset("COMMIT", 2), 6)).isInstanceOf(Fail.class);
@@ -136,10 +141,24 @@ class ContinuityTest {
             boolean neverDecoded,
             long start)
             throws SQLException {
-        registration = Optional.of(new Registration(at, delivered, recordable, pending, onPurpose, neverDecoded));
+        registration = registered(at, delivered, pending, onPurpose);
+        this.recordable = recordable;
+        decoded = !neverDecoded;
 
         assertThat(position(decide(Map.of(), 4))).isEqualTo(start);
         assertThat(position(decide(Map.of("lsn", 800L, "txId", 9L), 4))).isEqualTo(start);
+    }
+
+    private static Optional<SlotRow> registered(long at, long delivered, boolean pending, boolean onPurpose) {
+        return Optional.of(new SlotRow(
+                "outbox",
+                at,
+                Instant.EPOCH,
+                pending,
+                delivered,
+                onPurpose,
+                Optional.of(new Receipt("outbox", "A", delivered, false, "", "{}"))
+                        .filter(receipt -> delivered != 0)));
     }
 
     /** After that many whole transactions; an INSERT is of the next one. */
@@ -180,15 +199,23 @@ class ContinuityTest {
                 "",
                 2 * LATER,
                 Optional.of(new Slot(100 * slot, false, false)),
-                registration);
-        return new Continuity(offset, server, slotMayLead, Optional.of(upTo -> Optional.ofNullable(marks.poll())))
+                registration,
+                decoded,
+                recordable);
+        return new Continuity(
+                        "outbox",
+                        offset,
+                        server,
+                        new KafkaEvidence("A", GapRule.Kafka.INTACT, "", true),
+                        slotMayLead,
+                        Optional.of(upTo -> Optional.ofNullable(marks.poll())))
                 .decide();
     }
 
     /** 0 for a failure. */
     private static long position(Decision decision) {
         if (decision instanceof Fail fail) {
-            assertThat(fail.code()).isEqualTo(Code.OFFSET_GAP);
+            assertThat(fail.code()).isEqualTo(TaskCode.OFFSET_GAP);
             return 0;
         }
         return decision instanceof Resume resume ? resume.position() : ((StartAt) decision).position();

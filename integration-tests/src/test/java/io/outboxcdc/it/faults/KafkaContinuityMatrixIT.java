@@ -1,0 +1,225 @@
+package io.outboxcdc.it.faults;
+
+import io.outboxcdc.it.Shell;
+import io.outboxcdc.it.TestHome;
+import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.StackProcess;
+import io.outboxcdc.stack.StackSize;
+import io.outboxcdc.stack.StartupProgress;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.util.List;
+import java.util.Map;
+
+import static io.outboxcdc.it.faults.KafkaIncident.TOPIC;
+import static io.outboxcdc.it.faults.OffsetCollection.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Kafka's side of {@link ContinuityMatrixIT}. Each state ends in full delivery, or in a failed task that {@code slot recover} repairs. */
+@Tag("faults")
+class KafkaContinuityMatrixIT {
+
+    private static final String OFFSETS = "outbox-connect-offsets";
+
+    @Test
+    @Tag("ci")
+    void aRestoredBrokerDiskFailsTheTaskAndIsRecovered() throws Exception {
+        try (FaultStack stack = FaultStack.start(Profile.EXACTLY_ONCE)) {
+            restoreWhileTheWorkerIsStopped(KafkaIncident.on(stack, Profile.EXACTLY_ONCE), 20);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void restoredDisksWithHundredsOfPartitions(Profile profile) throws Exception {
+        try (FaultStack stack = FaultStack.start(profile)) {
+            KafkaIncident incident = KafkaIncident.on(stack, profile);
+            create(incident, new NewTopic(TOPIC, 300, (short) 1));
+            restoreWhileTheWorkerIsStopped(incident, 600);
+
+            // A running task overwrites the restored offset with a current one.
+            backUp(stack.stack());
+            incident.deliver(600);
+            restore(stack.stack());
+            incident.awaitSuspendedRetention();
+            FaultStack.killAndStart(stack.worker());
+            incident.assertGapAndRecover();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lostOffsetsAndMoves(Profile profile) throws Exception {
+        try (FaultStack stack = FaultStack.start(profile)) {
+            KafkaIncident incident = KafkaIncident.on(stack, profile);
+            incident.deliver(20);
+
+            // A new Connect cluster, after a clean stop and a change of every partition's leader epoch.
+            stack.worker().stop();
+            FaultStack.killAndStart(stack.broker());
+            incident.deleteTopics(OFFSETS, "outbox-connect-configs", "outbox-connect-status");
+            incident.write(20);
+            stack.worker().start();
+            incident.deployedTo(stack.stack(), "outbox").assertDelivered();
+
+            // The offsets topic is lost in a crash.
+            stack.worker().kill();
+            incident.deleteTopics(OFFSETS);
+            incident.write(20);
+            stack.worker().start();
+            incident.assertGapAndRecover();
+
+            // Another connector takes the slot.
+            stack.stack().connect().stop("outbox");
+            stack.stack().connect().delete("outbox");
+            incident.write(20);
+            incident.deployedTo(stack.stack(), "renamed").assertGapAndRecover();
+
+            // A new Kafka cluster.
+            stack.worker().stop();
+            stack.broker().kill();
+            try (LocalStack other = LocalStack.start(
+                    TestHome.options()
+                            .withGivenPostgres(stack.stack().postgres())
+                            .withWorkerSettings(profile.workerSettings()),
+                    StartupProgress.SILENT)) {
+                incident.deployedTo(other, "renamed").assertGapAndRecover();
+            }
+        }
+    }
+
+    /** The offset survives, and another producer refills the partition, so only its leader epochs show the loss. */
+    @ParameterizedTest
+    @EnumSource
+    void uncleanElectionOnOneEventPartition(Profile profile) throws Exception {
+        try (FaultStack stack = FaultStack.start(profile, new StackSize(3, 1))) {
+            KafkaIncident incident = KafkaIncident.on(stack, profile);
+            StackProcess leader = stack.brokers().get(1);
+            StackProcess follower = stack.brokers().get(2);
+            create(
+                    incident,
+                    new NewTopic(TOPIC, Map.of(0, List.of(2, 3), 1, List.of(1, 3)))
+                            .configs(Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true")));
+            incident.deliver(20);
+            follower.stop();
+            incident.deliver(20);
+            stack.worker().stop();
+
+            leader.kill();
+            follower.start();
+            awaitLeader(incident, 3);
+            leader.start();
+            assertThat(incident.inKafka()).isNotEqualTo(incident.committed());
+            refill(stack.stack());
+            incident.write(20);
+            stack.worker().start();
+
+            incident.assertGapAndRecover();
+        }
+    }
+
+    /** The stop comes before a heartbeat has ended the last transaction, and the crash takes the slot back. */
+    @ParameterizedTest
+    @EnumSource
+    void deletedOffsetResumesExactlyAfterACleanStop(Profile profile) throws Exception {
+        try (FaultStack stack = FaultStack.start(profile)) {
+            KafkaIncident incident = KafkaIncident.on(stack, profile);
+            stack.execute("ALTER ROLE outbox_cdc SET default_transaction_read_only = on");
+            stack.restartConnector();
+            incident.deliver(20);
+            stack.deployAnew(Map.of("heartbeat.interval.ms", "600000"));
+            incident.write(20);
+            await().atMost(SOON).until(() -> incident.inKafka().equals(incident.committed()));
+            stack.stack().connect().stop("outbox");
+            stack.awaitNoReader();
+            assertThat(stack.stack().connect().offsets("outbox").orElseThrow()).contains("INSERT");
+
+            stack.stack().connect().deleteOffsets("outbox");
+            FaultStack.killAndStart(stack.postgres());
+            stack.put(Map.of());
+            stack.stack().connect().resume("outbox");
+
+            incident.deliver(1);
+        }
+    }
+
+    private static void restoreWhileTheWorkerIsStopped(KafkaIncident incident, int aggregates) throws Exception {
+        incident.deliver(aggregates);
+        backUp(incident.stack());
+        incident.deliver(aggregates);
+        incident.stack().connectProcess().stop();
+        restore(incident.stack());
+        incident.write(1);
+        incident.stack().connectProcess().start();
+        incident.assertGapAndRecover();
+    }
+
+    private static void backUp(LocalStack stack) throws Exception {
+        stack.kafkaProcess().freeze();
+        try {
+            inBrokerFolder(stack, "cp -a data backup");
+        } finally {
+            stack.kafkaProcess().thaw();
+        }
+    }
+
+    private static void restore(LocalStack stack) throws Exception {
+        stack.kafkaProcess().kill();
+        inBrokerFolder(stack, "mv data \"$(mktemp -d lost.XXXX)\" && mv backup data");
+        stack.kafkaProcess().start();
+    }
+
+    private static void inBrokerFolder(LocalStack stack, String command) throws Exception {
+        Shell.run(
+                "cd \"$BROKER\" && " + command,
+                Map.of("BROKER", stack.workFolder().resolve("kafka").toString()));
+    }
+
+    private static void create(KafkaIncident incident, NewTopic topic) throws Exception {
+        try (Admin admin = incident.admin()) {
+            admin.createTopics(List.of(topic)).all().get();
+        }
+    }
+
+    private static void awaitLeader(KafkaIncident incident, int broker) {
+        try (Admin admin = incident.admin()) {
+            await().atMost(SOON).ignoreExceptions().until(() -> {
+                Node leader = admin.describeTopics(List.of(TOPIC))
+                        .allTopicNames()
+                        .get()
+                        .get(TOPIC)
+                        .partitions()
+                        .get(0)
+                        .leader();
+                return leader != null && leader.id() == broker;
+            });
+        }
+    }
+
+    /** With aborted records, which take offsets but are not read. */
+    @SuppressWarnings("FutureReturnValueIgnored") // flushed
+    private static void refill(LocalStack stack) {
+        try (KafkaProducer<String, String> other = new KafkaProducer<>(
+                Map.of("bootstrap.servers", stack.bootstrapServers(), "transactional.id", "other"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            other.initTransactions();
+            other.beginTransaction();
+            for (int n = 0; n < 500; n++) {
+                other.send(new ProducerRecord<>(TOPIC, 0, "other", ""));
+            }
+            other.flush();
+            other.abortTransaction();
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.outboxcdc.sql.internal.task;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.Optional;
+
+/**
+ * A slot's row in {@code outbox_slot}. Registering the slot again voids what tasks recorded earlier.
+ *
+ * @param registered the slot's position when it was registered
+ * @param delivered how far some task has read the slot; 0 if none has recorded it. Only the receipt says where the events went
+ * @param movedOnPurpose whether {@code outboxctl slot} has since put the slot where it is
+ */
+public record SlotRow(
+        String publication,
+        long registered,
+        Instant registeredAt,
+        boolean replayPending,
+        long delivered,
+        boolean movedOnPurpose,
+        Optional<Receipt> receipt) {
+
+    /** Through JSON, columns that older scripts lack read as NULL. */
+    private static final String READ = """
+            SELECT publication_name, registered_lsn - '0/0', registered_at, (j ->> 'owes_events')::boolean,
+                (d ->> 'delivered_lsn')::pg_lsn - '0/0', %s,
+                d #>> '{receipt,connector}', concat(d #>> '{receipt,cluster}'), (d #>> '{receipt,lsn}')::pg_lsn - '0/0',
+                (d #>> '{receipt,exactly_once}')::boolean, concat(d #>> '{receipt,loss}'), d ->> 'receipt'
+            FROM %s r, to_jsonb(r) j, LATERAL (SELECT CASE WHEN (j ->> 'delivered_at')::timestamptz > registered_at THEN j END) valid (d)
+            WHERE slot_name = ?""";
+
+    private static final String MOVED_ON_PURPOSE = """
+            EXISTS (SELECT FROM %s l JOIN pg_replication_slots USING (slot_name)
+                WHERE l.slot_name = r.slot_name AND logged_at > greatest(registered_at, (j ->> 'delivered_at')::timestamptz)
+                    AND (action = 'recreate' OR action = 'advance' AND to_lsn >= confirmed_flush_lsn))""";
+
+    /**
+     * Empty if the slot is not registered. Table names are quoted and qualified.
+     *
+     * @param log {@code outbox_slot_log}, if the role may read it
+     */
+    public static Optional<SlotRow> read(Connection connection, String registry, Optional<String> log, String slot)
+            throws SQLException {
+        String moved = log.map(name -> MOVED_ON_PURPOSE.formatted(name)).orElse("false");
+        try (PreparedStatement query = connection.prepareStatement(READ.formatted(moved, registry))) {
+            query.setString(1, slot);
+            try (ResultSet row = query.executeQuery()) {
+                return row.next() ? Optional.of(of(row)) : Optional.empty();
+            }
+        }
+    }
+
+    /** Whether the slot reached this position by being read, rather than by being advanced or recreated. */
+    public boolean wasReadTo(long position) {
+        return position <= Math.max(registered, delivered);
+    }
+
+    private static SlotRow of(ResultSet row) throws SQLException {
+        Optional<Receipt> receipt = row.getString(7) == null
+                ? Optional.empty()
+                : Optional.of(new Receipt(
+                        row.getString(7),
+                        row.getString(8),
+                        row.getLong(9),
+                        row.getBoolean(10),
+                        row.getString(11),
+                        row.getString(12)));
+        return new SlotRow(
+                row.getString(1),
+                row.getLong(2),
+                row.getObject(3, OffsetDateTime.class).toInstant(),
+                row.getBoolean(4),
+                row.getLong(5),
+                row.getBoolean(6),
+                receipt);
+    }
+}

@@ -1,0 +1,96 @@
+package io.outboxcdc.router.internal.acks;
+
+import io.outboxcdc.router.internal.acks.TopicMarks.Mark;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The highest offset that Kafka has acknowledged on each partition. Thread-safe. */
+final class Acknowledgements {
+
+    /** Kafka gave a record an offset that an earlier record already had. */
+    record Reuse(TopicPartition partition, long offset, long acknowledgedEnd) {}
+
+    private static final class Topic {
+        private final Map<Integer, Partition> partitions = new HashMap<>();
+        private String id = "";
+    }
+
+    private static final class Partition {
+        private long end;
+        private long sequence;
+        private long checkedEnd;
+        private int epoch = -1;
+    }
+
+    private final Map<String, Topic> topics = new HashMap<>();
+    private final Map<String, Reuse> reuses = new HashMap<>();
+
+    /** {@code sequence} counts sends from 1, because a retried batch can be acknowledged after a later one. */
+    synchronized void add(long sequence, RecordMetadata record) {
+        Partition known = partition(record.topic(), record.partition());
+        if (record.offset() >= known.end) {
+            known.end = record.offset() + 1;
+            known.sequence = sequence;
+        } else if (sequence > known.sequence) {
+            reuses.putIfAbsent(
+                    record.topic(),
+                    new Reuse(new TopicPartition(record.topic(), record.partition()), record.offset(), known.end));
+        }
+    }
+
+    /** Continues from an earlier task's marks, for the topics that this task has not written. */
+    synchronized void adopt(Map<String, TopicMarks> stored) {
+        stored.forEach((name, marks) -> {
+            if (!topics.containsKey(name)) {
+                marks.partitions().forEach((number, mark) -> {
+                    partition(name, number).end = mark.end();
+                    checked(new TopicPartition(name, number), mark.checkedEnd(), mark.epoch());
+                });
+                identify(name, marks.id());
+            }
+        });
+    }
+
+    synchronized void identify(String name, String id) {
+        Optional.ofNullable(topics.get(name)).ifPresent(topic -> topic.id = id);
+    }
+
+    synchronized void checked(TopicPartition partition, long end, int epoch) {
+        Partition known = partition(partition.topic(), partition.partition());
+        known.checkedEnd = end;
+        known.epoch = epoch;
+    }
+
+    synchronized void forget(String topic) {
+        topics.remove(topic);
+        reuses.remove(topic);
+    }
+
+    synchronized Optional<Reuse> reuse() {
+        return reuses.isEmpty()
+                ? Optional.empty()
+                : Optional.of(reuses.values().iterator().next());
+    }
+
+    synchronized Map<String, TopicMarks> marks() {
+        Map<String, TopicMarks> all = new TreeMap<>();
+        topics.forEach((name, topic) -> {
+            Map<Integer, Mark> marks = new TreeMap<>();
+            topic.partitions.forEach(
+                    (number, known) -> marks.put(number, new Mark(known.end, known.checkedEnd, known.epoch)));
+            all.put(name, new TopicMarks(topic.id, marks));
+        });
+        return all;
+    }
+
+    private Partition partition(String topic, int number) {
+        return topics.computeIfAbsent(topic, unused -> new Topic())
+                .partitions
+                .computeIfAbsent(number, unused -> new Partition());
+    }
+}

@@ -1,0 +1,25 @@
+package io.outboxcdc.router.internal.acks;
+
+import org.apache.kafka.common.TopicPartition;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What a Kafka cluster holds now. A result omits whatever was not answered in time. */
+public interface Logs {
+
+    /** An offset in a leader epoch, which is -1 if unknown. */
+    record End(long offset, int epoch) {}
+
+    Optional<String> clusterId(Duration timeout);
+
+    /** The id is empty if the topic does not exist, or the principal may no longer see it. */
+    Map<String, Optional<String>> topicIds(Set<String> topics, Duration timeout);
+
+    Map<TopicPartition, End> ends(Set<TopicPartition> partitions, Duration timeout);
+
+    /** How much of each earlier end has survived the leader changes since: its offset, or the lower one where the log was truncated. */
+    Map<TopicPartition, Long> surviving(Map<TopicPartition, End> earlier, Duration timeout);
+}

@@ -1,0 +1,45 @@
+package io.outboxcdc.router.internal.continuity;
+
+import io.outboxcdc.router.internal.acks.LossDetector;
+import io.outboxcdc.sql.internal.task.GapRule.Kafka;
+import io.outboxcdc.sql.internal.task.Receipt;
+import org.apache.kafka.connect.errors.RetriableException;
+
+import java.util.Optional;
+
+/**
+ * What a starting task finds when it compares the slot's receipt with its Kafka cluster.
+ *
+ * @param cluster empty if the task cannot watch Kafka
+ * @param loss empty unless {@code kafka} is {@code LOST}
+ * @param answered false if some partition is unavailable
+ */
+record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean answered) {
+
+    static KafkaEvidence read(Optional<LossDetector> detector, Optional<Receipt> stored) {
+        String cluster = detector.map(kafka -> kafka.clusterId()
+                        .orElseThrow(() -> new RetriableException("Waiting for Kafka to report its cluster id.")))
+                .orElse("");
+        Receipt receipt = stored.orElse(null);
+        if (receipt != null
+                && !receipt.loss().isEmpty()
+                && (cluster.isEmpty() || ReceiptJson.of(receipt).lossCluster().equals(cluster))) {
+            return lost(cluster, receipt.loss());
+        }
+        if (receipt == null || receipt.cluster().isEmpty() || detector.isEmpty()) {
+            return new KafkaEvidence(cluster, Kafka.UNPROVEN, "", true);
+        }
+        if (!receipt.cluster().equals(cluster)) {
+            return lost(cluster, "they went to cluster " + receipt.cluster() + ", and this is cluster " + cluster);
+        }
+        LossDetector kafka = detector.get();
+        kafka.adopt(ReceiptJson.of(receipt).marks());
+        boolean answered = kafka.check();
+        Kafka found = answered && !kafka.sawDeletedTopic() ? Kafka.INTACT : Kafka.UNPROVEN;
+        return kafka.loss().map(loss -> lost(cluster, loss)).orElse(new KafkaEvidence(cluster, found, "", answered));
+    }
+
+    static KafkaEvidence lost(String cluster, String loss) {
+        return new KafkaEvidence(cluster, Kafka.LOST, loss, true);
+    }
+}

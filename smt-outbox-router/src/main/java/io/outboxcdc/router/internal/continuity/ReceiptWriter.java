@@ -1,0 +1,167 @@
+package io.outboxcdc.router.internal.continuity;
+
+import io.outboxcdc.router.internal.acks.LossDetector;
+import io.outboxcdc.router.internal.acks.TopicMarks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps one stream's receipt in the database, where it survives whatever happens to Kafka. The position is recorded at the start and
+ * the stop. In between, a thread of its own checks Kafka and records the acknowledged offsets. Thread-safe.
+ */
+final class ReceiptWriter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReceiptWriter.class);
+    private static final long FIRST_CHECK_SECONDS = 1;
+    private static final long INTERVAL_SECONDS = 5;
+
+    /** Without the marks of heartbeats, so that an idle pipeline writes nothing. */
+    private record Content(
+            long position, Map<String, ?> offset, Map<String, TopicMarks> marks, Optional<String> loss) {}
+
+    private final StreamSettings settings;
+    private final StartCheck check;
+    private final String heartbeatPrefix;
+    private final ReceiptJson.Author author;
+    private final Optional<LossDetector> detector;
+    private final ScheduledExecutorService executor;
+    private Optional<Content> written = Optional.empty();
+    private Optional<Content> atStop = Optional.empty();
+    private boolean failing;
+
+    ReceiptWriter(
+            StreamSettings settings,
+            StartCheck check,
+            ReceiptJson.Author author,
+            Optional<LossDetector> detector,
+            String heartbeatPrefix) {
+        this.heartbeatPrefix = heartbeatPrefix;
+        this.settings = settings;
+        this.check = check;
+        this.author = author;
+        this.detector = detector;
+        executor = Executors.newSingleThreadScheduledExecutor(work -> {
+            Thread thread = new Thread(work, "outbox-receipt-" + settings.slot());
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+
+    /** To be called once the stream is known to read the server that was checked. */
+    @SuppressWarnings("FutureReturnValueIgnored") // stop() cancels it
+    synchronized void start(Session session, long position) throws SQLException {
+        if (isWritable()) {
+            write(session, content(position, Map.of()));
+        }
+        if (detector.isPresent() && !executor.isShutdown()) {
+            executor.scheduleWithFixedDelay(
+                    () -> refresh(position), FIRST_CHECK_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Tries each position once, because a stopping task has little time. A position of 0 records only a loss. */
+    void stop(long position, Map<String, ?> offset) {
+        if (!executor.isShutdown()) {
+            executor.shutdown();
+            detector.filter(kafka -> position != 0 && isWritable()).ifPresent(LossDetector::checkBriefly);
+        }
+        Content content = content(position, offset);
+        synchronized (this) {
+            if ((position != 0 || content.loss.isPresent()) && !atStop.equals(Optional.of(content))) {
+                atStop = Optional.of(content);
+                writeIfChanged(content);
+            }
+        }
+    }
+
+    private void refresh(long position) {
+        try {
+            detector.orElseThrow().check();
+            Content content = content(position, Map.of());
+            synchronized (this) {
+                if (!executor.isShutdown() && check.registry().takesReceipts()) {
+                    writeIfChanged(content);
+                }
+            }
+        } catch (RuntimeException e) {
+            if (!executor.isShutdown()) {
+                LOG.warn("Cannot check that Kafka still has the events of slot {}. Retrying.", settings.slot(), e);
+            }
+        }
+    }
+
+    private void writeIfChanged(Content content) {
+        String server = check.server().startedAt();
+        // Where a failover cannot be ruled out, only the position of the start is safe to repeat.
+        boolean unsafe = server.isEmpty() && !content.offset.isEmpty() && content.loss.isEmpty();
+        if (!isWritable() || unsafe || written.equals(Optional.of(content))) {
+            return;
+        }
+        try (Session session = Session.impatient(settings)) {
+            if (content.loss.isPresent()
+                    || new ServerReader(session).startedAt().equals(server)) {
+                write(session, content);
+            }
+        } catch (SQLException e) {
+            warn(e);
+        }
+    }
+
+    private void write(Session session, Content content) throws SQLException {
+        try {
+            if (content.loss.isPresent()) {
+                long registered = check.server().registration().orElseThrow().registered();
+                check.registry()
+                        .recordLoss(
+                                session,
+                                settings.slot(),
+                                registered,
+                                KafkaEvidence.lost(author.cluster(), content.loss.get()));
+                check.registry().markReplayPending(session, settings.slot(), registered);
+            } else {
+                String receipt = ReceiptJson.text(author, content.position, content.offset, marks());
+                check.registry()
+                        .recordDelivered(session, settings.slot(), content.position, receipt, written.isEmpty());
+            }
+            written = Optional.of(content);
+            failing = false;
+        } catch (SQLException e) {
+            if (session.jdbc().isClosed()) {
+                throw e;
+            }
+            warn(e);
+        }
+    }
+
+    private void warn(SQLException e) {
+        if (!failing) {
+            LOG.warn(
+                    "Cannot record the position of slot {} in the database (SQLSTATE {}). Until that succeeds, only the stored offset has it.",
+                    settings.slot(),
+                    e.getSQLState());
+        }
+        failing = true;
+    }
+
+    private boolean isWritable() {
+        return check.server().registration().isPresent() && !check.server().standby();
+    }
+
+    private Content content(long position, Map<String, ?> offset) {
+        Map<String, TopicMarks> events = new HashMap<>(marks());
+        events.keySet().removeIf(topic -> topic.startsWith(heartbeatPrefix));
+        return new Content(position, offset, events, detector.flatMap(LossDetector::loss));
+    }
+
+    private Map<String, TopicMarks> marks() {
+        return detector.map(LossDetector::marks).orElse(Map.of());
+    }
+}
