@@ -1,5 +1,5 @@
 # Kafka Connect workers with the outbox router, for Strimzi 0.49 or newer: docs/how-to/run-on-kubernetes.md
-# Lines that end in "yours" name what is yours.
+# Check the lines that end in "yours".
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnect
 metadata:
@@ -9,12 +9,12 @@ metadata:
     strimzi.io/use-connector-resources: "true"
 spec:
   replicas: 2
-  bootstrapServers: my-cluster-kafka-bootstrap:9092 # yours
+  bootstrapServers: "my-cluster-kafka-bootstrap:9092" # yours
   groupId: outbox-connect
   configStorageTopic: outbox-connect-configs
   offsetStorageTopic: outbox-connect-offsets
   statusStorageTopic: outbox-connect-status
-  # Those of connector-configs/connect-worker.properties; the reasons are in docs/reference/connector-settings.md.
+  # The settings of connector-configs/connect-worker.properties; the reasons are in docs/reference/connector-settings.md.
   config:
     exactly.once.source.support: enabled
     offset.flush.interval.ms: 1000
@@ -31,16 +31,18 @@ spec:
     config.providers: env
     config.providers.env.class: org.apache.kafka.common.config.provider.EnvVarConfigProvider
     config.providers.env.param.allowlist.pattern: OUTBOX_.*
-  # One archive with Debezium's connector and the router in it: they must share a folder.
-  build:
-    output:
-      type: docker
-      image: registry.example.com/outbox-connect:latest # yours
-    plugins:
-      - name: outbox
-        artifacts:
-          - type: tgz
-            url: https://files.example.com/smt-outbox-router-0.1.0-SNAPSHOT-plugin.tar.gz # yours
+  # Built with connector-configs/strimzi/Dockerfile, because Pod Security "restricted" rejects the pod of spec.build.
+  # Strimzi restarts the workers only if this line changes, so give each plugin archive its own tag.
+  image: "registry.example.com/outbox-connect:0.4.0" # yours
+  resources:
+    requests:
+      cpu: 500m
+      memory: 1536Mi
+    limits:
+      memory: 1536Mi
+  jvmOptions:
+    -Xms: 256m
+    -Xmx: 768m
   metricsConfig:
     type: jmxPrometheusExporter
     valueFrom:
@@ -48,15 +50,24 @@ spec:
         name: outbox-connect-metrics
         key: connect-worker.yml
   template:
+    pod:
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
     connectContainer:
-      # What the connectors' ${env:...} stand for.
+      securityContext:
+        allowPrivilegeEscalation: false
+        capabilities:
+          drop: [ALL]
+      # The values of ${env:...} in the connector configuration.
       env:
         - name: OUTBOX_DB_HOST
-          value: postgres # yours
+          value: "postgres" # yours
         - name: OUTBOX_DB_PORT
           value: "5432"
         - name: OUTBOX_DB_NAME
-          value: shop # yours
+          value: "shop" # yours
         - name: OUTBOX_DB_USER
           valueFrom:
             secretKeyRef:

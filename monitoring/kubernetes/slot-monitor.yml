@@ -1,5 +1,5 @@
-# The slot monitor: docs/how-to/run-on-kubernetes.md
-# Lines that end in "yours" name what is yours.
+# The slot monitor, which also runs retention: docs/how-to/run-on-kubernetes.md
+# Check the lines that end in "yours".
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -12,16 +12,18 @@ data:
     http.address=0.0.0.0
     state.file=/var/lib/slot-monitor/slot-monitor.state
     databases=shop
-    database.shop.jdbc.url=jdbc:postgresql://postgres:5432/shop
+    database.shop.jdbc.url=jdbc:postgresql://${env:OUTBOX_DB_HOST}:${env:OUTBOX_DB_PORT}/${env:OUTBOX_DB_NAME}
     database.shop.user=${env:OUTBOX_MONITOR_USER}
     database.shop.password=${env:OUTBOX_MONITOR_PASSWORD}
     database.shop.slots=outbox
     database.shop.slot.outbox.connector=main/outbox
+    database.shop.upkeep.user=${env:OUTBOX_MAINTENANCE_USER}
+    database.shop.upkeep.password=${env:OUTBOX_MAINTENANCE_PASSWORD}
     connect.clusters=main
-    connect.main.url=http://outbox-connect-api:8083
-    connect.main.kafka.bootstrap.servers=my-cluster-kafka-bootstrap:9092
+    connect.main.url=${env:CONNECT_URL}
+    connect.main.kafka.bootstrap.servers=${env:KAFKA_BOOTSTRAP_SERVERS}
 ---
-# What the monitor has to remember: which server and which positions it saw last.
+# The monitor's state: the server and the WAL positions that it last saw.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -41,7 +43,7 @@ metadata:
   labels:
     app.kubernetes.io/name: slot-monitor
 spec:
-  # Two would both restart a failed task and tell every alert twice.
+  # Two replicas would both restart a failed task, and send every alert twice.
   replicas: 1
   strategy:
     type: Recreate
@@ -62,8 +64,18 @@ spec:
           type: RuntimeDefault
       containers:
         - name: slot-monitor
-          image: registry.example.com/outbox-monitor:latest # yours
+          image: "registry.example.com/outbox-monitor:0.4.0" # yours
           env:
+            - name: OUTBOX_DB_HOST
+              value: "postgres" # yours
+            - name: OUTBOX_DB_PORT
+              value: "5432"
+            - name: OUTBOX_DB_NAME
+              value: "shop" # yours
+            - name: CONNECT_URL
+              value: http://outbox-connect-api:8083
+            - name: KAFKA_BOOTSTRAP_SERVERS
+              value: "my-cluster-kafka-bootstrap:9092" # yours
             - name: OUTBOX_MONITOR_USER
               valueFrom:
                 secretKeyRef:
@@ -74,15 +86,35 @@ spec:
                 secretKeyRef:
                   name: outbox-monitor
                   key: password
+            - name: OUTBOX_MAINTENANCE_USER
+              valueFrom:
+                secretKeyRef:
+                  name: outbox-maintenance
+                  key: username
+            - name: OUTBOX_MAINTENANCE_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: outbox-maintenance
+                  key: password
           ports:
             - name: http
               containerPort: 8090
-          livenessProbe:
+          # On a busy node, the JVM can need longer to start than the liveness probe allows.
+          startupProbe:
+            periodSeconds: 5
+            failureThreshold: 60
+            timeoutSeconds: 5
             httpGet:
               path: /health/live
               port: http
-          # Not /health/ready: a monitor that cannot read a database has just that to show, and would be taken off the Service.
+          livenessProbe:
+            timeoutSeconds: 5
+            httpGet:
+              path: /health/live
+              port: http
+          # Not /health/ready: the Service must still reach a monitor that reports an unavailable database.
           readinessProbe:
+            timeoutSeconds: 5
             httpGet:
               path: /health/live
               port: http
@@ -124,7 +156,7 @@ spec:
       port: 8090
       targetPort: http
 ---
-# Strimzi lets only itself ask the workers; the monitor has to as well.
+# Strimzi's own policy admits only the operator and the workers to the REST API.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

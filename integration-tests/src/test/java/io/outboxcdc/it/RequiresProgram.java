@@ -14,6 +14,7 @@ import java.lang.annotation.Target;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Skips a test when a program is not on the PATH. With {@code CI=true} the test fails instead. */
@@ -24,20 +25,24 @@ public @interface RequiresProgram {
 
     String[] value();
 
+    /** False for programs that CI does not install. The test is then skipped there too. */
+    boolean installedInCi() default true;
+
     final class Condition implements ExecutionCondition {
 
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-            List<String> missing =
-                    AnnotationSupport.findAnnotation(context.getElement(), RequiresProgram.class).stream()
-                            .flatMap(required -> Stream.of(required.value()))
-                            .filter(program -> !isInstalled(program))
-                            .toList();
+            Optional<RequiresProgram> annotation =
+                    AnnotationSupport.findAnnotation(context.getElement(), RequiresProgram.class);
+            List<String> missing = annotation.stream()
+                    .flatMap(required -> Stream.of(required.value()))
+                    .filter(program -> !isInstalled(program))
+                    .toList();
             if (missing.isEmpty()) {
                 return ConditionEvaluationResult.enabled("All required programs are installed");
             }
             String reason = "Not on the PATH: " + String.join(", ", missing);
-            if ("true".equals(System.getenv("CI"))) {
+            if ("true".equals(System.getenv("CI")) && annotation.orElseThrow().installedInCi()) {
                 throw new IllegalStateException(reason + ". Install it in .ci/run.");
             }
             return ConditionEvaluationResult.disabled(reason);

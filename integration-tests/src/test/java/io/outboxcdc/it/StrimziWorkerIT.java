@@ -1,7 +1,6 @@
 package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.it.kubernetes.Resources;
 import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
@@ -34,7 +33,7 @@ class StrimziWorkerIT {
                 .properties()
                 .forEach(setting ->
                         settings.put(setting.getKey(), setting.getValue().asText()));
-        // Strimzi unpacks each artifact into a folder of its own, beneath the plugin's.
+        // With spec.build, Strimzi unpacks each artifact into a folder of its own, beneath the plugin's.
         Path artifact = Files.createDirectories(plugins.resolve("outbox/0a1b2c3d"));
         String connector = "debezium-connector-postgres";
         Files.createSymbolicLink(
@@ -52,12 +51,7 @@ class StrimziWorkerIT {
             JsonNode resource = Resources.only(
                     Resources.of(TestHome.path().resolve("connector-configs/strimzi/connectors/outbox-connector.yml")),
                     "KafkaConnector");
-            ObjectNode config = resource.at("/spec/config").deepCopy();
-            config.put("connector.class", resource.at("/spec/class").asText());
-            config.put("tasks.max", resource.at("/spec/tasksMax").asText());
-            String name = resource.at("/metadata/name").asText();
-            pipeline.stack().connect().put(name, config.toString());
-            pipeline.stack().connect().awaitRunning(name, SOON);
+            new StandInOperator(pipeline.stack().connect(), resource).deploy();
 
             UUID id = new OutboxTable(pipeline.stack().postgres()).insert(OutboxRow.of("shipment"));
 

@@ -7,6 +7,7 @@ import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -94,6 +95,9 @@ public final class InitCommand implements Callable<Integer> {
             description = "Overwrite existing files that differ, and accept underscores in the name.")
     private boolean force;
 
+    @ArgGroup(exclusive = false)
+    private @Nullable KubernetesOptions kubernetes;
+
     @Spec
     private CommandSpec command = CommandSpec.create();
 
@@ -104,8 +108,13 @@ public final class InitCommand implements Callable<Integer> {
         }
         PipelineFiles pipeline =
                 new PipelineFiles(names(), format, compression, atLeastOnce, strictOrder, Optional.ofNullable(shards));
+        KubernetesFiles manifests = null;
         try {
             Map<String, String> files = pipeline.render(Invocation.home());
+            if (kubernetes != null) {
+                manifests = kubernetes.files(command, pipeline, Invocation.home());
+                files.putAll(manifests.render(files));
+            }
             if (!force) {
                 requireNoConflicts(files);
             }
@@ -120,7 +129,11 @@ public final class InitCommand implements Callable<Integer> {
                             + "). Check that it is a writable folder.",
                     e);
         }
-        printNextSteps(pipeline);
+        if (manifests == null) {
+            printNextSteps(pipeline);
+        } else {
+            command.commandLine().getOut().println(manifests.nextSteps(folder));
+        }
         if (shards != null) {
             command.commandLine()
                     .getOut()

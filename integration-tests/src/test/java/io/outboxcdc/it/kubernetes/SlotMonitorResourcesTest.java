@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -48,11 +49,12 @@ class SlotMonitorResourcesTest {
                 }
             });
 
-    private static final List<JsonNode> RESOURCES = Resources.in("monitoring/kubernetes");
+    private static final List<JsonNode> RESOURCES =
+            Resources.of(Resources.HOME.resolve("monitoring/kubernetes/slot-monitor.yml"));
 
     @Test
     void everyResourceIsWhatKubernetesKnows() throws IOException {
-        for (JsonNode resource : RESOURCES) {
+        for (JsonNode resource : Resources.in("monitoring/kubernetes")) {
             HasMetadata read = read(resource);
 
             assertThat(read.getApiVersion())
@@ -87,14 +89,15 @@ class SlotMonitorResourcesTest {
         ConfigMap map = (ConfigMap) read(Resources.only(RESOURCES, "ConfigMap"));
         Path file = Files.writeString(
                 folder.resolve("monitor.properties"), map.getData().get("monitor.properties"));
-        Map<String, String> variables =
-                Map.of("OUTBOX_MONITOR_USER", "outbox_monitor", "OUTBOX_MONITOR_PASSWORD", "secret");
+        Map<String, String> variables = new HashMap<>();
+        for (JsonNode variable : Resources.only(RESOURCES, "Deployment").findPath("env")) {
+            variables.put(variable.path("name").asText(), variable.path("value").asText("secret"));
+        }
 
         Configuration configuration = ConfigurationReader.read(file, variables, AlertRule.names());
 
         assertThat(configuration.databases()).hasSize(1);
-        assertThat(Resources.only(RESOURCES, "Deployment").findValuesAsText("name"))
-                .containsAll(variables.keySet());
+        assertThat(configuration.upkeeps()).hasSize(1);
     }
 
     private static HasMetadata read(JsonNode resource) throws IOException {
