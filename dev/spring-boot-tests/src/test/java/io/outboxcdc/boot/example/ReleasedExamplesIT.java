@@ -1,0 +1,85 @@
+package io.outboxcdc.boot.example;
+
+import io.outboxcdc.boot.Program;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The documented installation, into a Maven repository without earlier releases, serves builds that name the former version. */
+@Tag("full")
+class ReleasedExamplesIT {
+
+    private static final Path HOME = Path.of("../..").toAbsolutePath().normalize();
+    private static final String VERSION = System.getProperty("outbox.version");
+
+    @TempDir
+    static Path repository;
+
+    @BeforeAll
+    static void install(@TempDir Path checkout) throws Exception {
+        Path downloads = Path.of(System.getProperty("maven.repo.local"));
+        linkAllExcept("io", downloads, repository);
+        linkAllExcept("outboxcdc", downloads.resolve("io"), Files.createDirectory(repository.resolve("io")));
+        run(checkout, """
+                (cd "$SOURCE" && git ls-files -coz --exclude-standard | tar -c --null -T -) | tar -x
+                mvn install -Dquick -DskipTests -pl outbox-spring-boot-test -am""");
+    }
+
+    @Test
+    void aLibraryIsInstalledWithSourcesAndJavadoc() {
+        Path folder = repository.resolve("io/outboxcdc/outbox-client/" + VERSION);
+
+        assertThat(folder.resolve("outbox-client-" + VERSION + "-sources.jar")).isNotEmptyFile();
+        assertThat(folder.resolve("outbox-client-" + VERSION + "-javadoc.jar")).isNotEmptyFile();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"0.2.0, baea5e3", "0.3.0, ffb5f338"})
+    void theExamplePassesItsTestsUnchanged(String release, String commit, @TempDir Path example) throws Exception {
+        String output = run(
+                example, "git -C \"$SOURCE\" archive " + commit + ":examples/spring-boot-orders | tar -x; mvn verify");
+
+        assertThat(output).containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0");
+        try (ZipFile application =
+                new ZipFile(example.resolve("target/orders.jar").toFile())) {
+            assertThat(application.stream().map(ZipEntry::getName))
+                    .as("the libraries in the example of " + release)
+                    .filteredOn(name -> name.startsWith("BOOT-INF/lib/outbox-"))
+                    .isNotEmpty()
+                    .allMatch(name -> name.endsWith("-" + VERSION + ".jar"));
+        }
+    }
+
+    private static void linkAllExcept(String name, Path source, Path target) throws IOException {
+        try (Stream<Path> entries = Files.list(source)) {
+            for (Path entry : entries.filter(path -> !path.endsWith(name)).toList()) {
+                Files.createSymbolicLink(target.resolve(entry.getFileName()), entry);
+            }
+        }
+    }
+
+    private static String run(Path folder, String script) throws Exception {
+        String maven = "mvn() { \"$MAVEN/bin/mvn\" -B -ntp -Dmaven.repo.local=\"$REPOSITORY\" \"$@\"; }\n";
+        Map<String, String> variables = Map.of(
+                "SOURCE", HOME.toString(),
+                "MAVEN", System.getProperty("maven.home"),
+                "REPOSITORY", repository.toString());
+        try (Program shell = Program.start(folder, variables, "bash", "-euo", "pipefail", "-c", maven + script)) {
+            shell.assertSucceeds();
+            return shell.output();
+        }
+    }
+}
