@@ -153,6 +153,7 @@ class OutboxctlIT {
     }
 
     @Test
+    @Tag("ci")
     void aDatabaseWithoutLogicalDecodingIsNamedWithItsRemedy() throws Exception {
         try (GivenDatabase database = GivenDatabase.start(Map.of("wal_level", "replica"))) {
             Outboxctl demo = Outboxctl.start("demo", "--events", "1", "--exit", "--jdbc-url", database.jdbcUrl());
@@ -165,6 +166,7 @@ class OutboxctlIT {
     }
 
     @Test
+    @Tag("ci")
     void aMissingOutboxIsNamedWithItsRemedy() throws Exception {
         try (GivenDatabase database = GivenDatabase.start(Map.of("wal_level", "logical"))) {
             Outboxctl up = Outboxctl.start("up", "--jdbc-url", database.jdbcUrl());
