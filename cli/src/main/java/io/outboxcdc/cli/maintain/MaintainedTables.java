@@ -3,7 +3,6 @@ package io.outboxcdc.cli.maintain;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.ShardReader;
 import io.outboxcdc.admin.internal.health.StatusRequest;
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.arguments.PipelineArguments;
@@ -60,7 +59,7 @@ record MaintainedTables(Connection connection, PipelineArguments arguments, Cons
     private List<TableId> installed(List<TableId> tables) throws SQLException {
         List<TableId> installed = new ArrayList<>();
         for (TableId table : tables) {
-            if (Sql.exists(connection, Sql.related(table, "upkeep"), "retention")) {
+            if (OutboxTables.hasMaintenance(connection, table)) {
                 installed.add(table);
             }
         }

@@ -50,6 +50,11 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
         return new OutboxTables(connector, List.of());
     }
 
+    /** Whether our scripts have installed retention for the table. */
+    public static boolean hasMaintenance(Connection connection, TableId table) throws SQLException {
+        return Sql.exists(connection, Sql.related(table, "upkeep"), "retention");
+    }
+
     public Pipeline pipeline() {
         return connector.orElse(SHIPPED);
     }
