@@ -202,6 +202,36 @@ class RelayToolsIT {
         }
     }
 
+    @Test
+    void rowSecurityIsNamedByRelayDoctorAndMonitorAndPublishingResumesAfterTheFix() throws Exception {
+        RelayProcess relay = stack.relay("hidden", Map.of()).awaitReady();
+        HttpClient client = HttpClient.newHttpClient();
+        outbox.execute(
+                "ALTER TABLE outbox ENABLE ROW LEVEL SECURITY; CREATE POLICY writers ON outbox TO outbox_writer USING (true)");
+        try (SlotMonitor monitor = monitor();
+                Topics topics = new Topics(stack.parts().bootstrapServers())) {
+            UUID hidden = outbox.insert(OutboxRow.of("hidden"));
+
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                assertThat(relay.get("health/ready").body()).contains("TABLE_ROW_SECURITY");
+                assertThat(relay.metric("outbox_relay_lag_seconds")).isPositive();
+                assertThat(get(client, monitor, "api/detail").body()).contains("row-level security");
+            });
+            Outboxctl doctor = Outboxctl.start(
+                    "doctor", "--jdbc-url", jdbcUrl(), "--connect-url", "http://127.0.0.1:" + ReservedPorts.next());
+            doctor.awaitExit(SOON);
+            assertThat(doctor.everything()).contains("TABLE_ROW_SECURITY", "outbox_relay");
+
+            outbox.execute("CREATE POLICY outbox_relay ON outbox TO outbox_relay USING (true)");
+            topics.await("outbox.event.hidden", hidden, SOON);
+
+            outbox.execute("DROP POLICY outbox_relay ON outbox");
+            await().atMost(SOON).until(() -> relay.get("health/ready").body().contains("TABLE_ROW_SECURITY"));
+        } finally {
+            outbox.execute("ALTER TABLE outbox DISABLE ROW LEVEL SECURITY");
+        }
+    }
+
     private SlotMonitor monitor() throws Exception {
         Path file = Files.write(
                 folder.resolve("monitor.properties"),

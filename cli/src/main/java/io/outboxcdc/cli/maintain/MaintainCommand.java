@@ -47,7 +47,7 @@ public final class MaintainCommand implements Callable<Integer> {
     private static final String UNDEFINED_FUNCTION = "42883";
     private static final String UNDEFINED_TABLE = "42P01";
     private static final String UNDEFINED_SCHEMA = "3F000";
-    private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
     private static final String LETTERS_UNREAD = "cannot read the dead letters, so rows that may have one are kept. ";
 
     /** An outbox of the relay has none of the upkeep's functions. */
@@ -185,9 +185,10 @@ public final class MaintainCommand implements Callable<Integer> {
         return switch (String.valueOf(failure.getSQLState())) {
             case UNDEFINED_FUNCTION, UNDEFINED_TABLE, UNDEFINED_SCHEMA ->
                 ". Name the outbox with --table, or apply the scripts in sql/, from 15_event_rules.sql on.";
-            case INSUFFICIENT_PRIVILEGE ->
-                ". The user must be a member of the role that owns the outbox (outbox_owner by default).";
-            default -> "";
+            default ->
+                SqlErrors.lacksPrivilege(failure)
+                        ? ". The user must be a member of the role that owns the outbox (outbox_owner by default)."
+                        : "";
         };
     }
 }

@@ -42,6 +42,7 @@ final class DatabaseReview {
     Optional<Catalog> catalog(List<Finding> findings) {
         try (Connection connection = database.connect()) {
             Catalog catalog = new CatalogReader(connection).read(Pipeline.of(settings));
+            findings.addAll(RowSecurityReview.findings(connection, catalog));
             connection.setAutoCommit(false);
             for (CatalogTable table : catalog.tables()) {
                 Sql.execute(connection, "SET LOCAL statement_timeout = '5s'");

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.verify;
 
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.admin.model.Destination;
@@ -91,7 +92,7 @@ public final class Verification {
                             && (options.readSince().isPresent()
                                     || !topics.beginnings().entrySet().containsAll(beginningsBefore.entrySet())));
         } catch (SQLException e) {
-            throw new CannotVerifyException("Cannot read the outbox: " + e.getMessage(), e);
+            throw new CannotVerifyException("Cannot read the outbox: " + SqlErrors.firstLine(e), e);
         } catch (KafkaException e) {
             throw new CannotVerifyException(KafkaClients.failure(options.client(), e), e);
         } catch (UncheckedIOException e) {

@@ -1,6 +1,7 @@
 package io.outboxcdc.relay.database;
 
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.RowSecurity;
 
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -44,11 +45,17 @@ public record Database(String url, String user, String password, TableName table
             // A mark that a crash takes back would be an event that is published twice.
             statement.execute("SELECT set_config('synchronous_commit', 'on', false)"
                     + " WHERE current_setting('synchronous_commit') = 'off'");
+            requireAllRows(connection);
         } catch (SQLException e) {
             connection.close();
             throw e;
         }
         return connection;
+    }
+
+    /** Fails if row-level security can hide events from the relay, which would then report that none are pending. */
+    public void requireAllRows(Connection connection) throws SQLException {
+        RowSecurity.requireAllRows(connection, table.schema(), table.table(), RowSecurity.RELAY_TABLES);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.outboxcdc.relay.database.OutboxLayout;
 import io.outboxcdc.relay.database.ShardRows;
 import io.outboxcdc.relay.database.ShardTable;
 import io.outboxcdc.relay.serve.RelayMetric;
+import io.outboxcdc.sql.internal.task.RowSecurity;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +36,7 @@ public final class Shards implements AutoCloseable {
     private final Map<Integer, ShardWorker> workers = new ConcurrentHashMap<>();
     private @Nullable Connection connection;
     private boolean takenOver;
-    private volatile boolean answering = true;
+    private volatile String databaseProblem = "";
     private volatile boolean closed;
     /** When the lag was last known. */
     private volatile Instant measured;
@@ -51,13 +52,19 @@ public final class Shards implements AutoCloseable {
     public void tick() {
         try {
             Connection current = connection();
+            context.configuration().database().requireAllRows(current);
             requireSameShards(current);
             share(new ShardTable(
                     current, context.table(), instance, context.configuration().lease()));
             tellWhoPublishes(current);
-            answering = true;
+            databaseProblem = "";
+        } catch (RowSecurity.HiddenRowsException e) {
+            // Publishing only the visible events could reorder an aggregate.
+            workers.values().forEach(ShardWorker::stop);
+            databaseProblem = String.valueOf(e.getMessage());
+            LOG.error("Publishing is suspended. {}", databaseProblem);
         } catch (SQLException | RuntimeException | OutOfMemoryError e) {
-            answering = false;
+            databaseProblem = "the database is not responding";
             LOG.warn("Failed to renew leases: {}", e.toString());
             disconnect();
         }
@@ -65,8 +72,9 @@ public final class Shards implements AutoCloseable {
 
     /** Why this instance is not ready; empty when it is. */
     public String readinessProblem() {
-        if (!answering) {
-            return "the database is not responding";
+        String problem = databaseProblem;
+        if (!problem.isEmpty()) {
+            return problem;
         }
         List<Integer> failing = workers.values().stream()
                 .filter(ShardWorker::isFailing)

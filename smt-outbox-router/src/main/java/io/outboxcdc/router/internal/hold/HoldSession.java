@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.hold;
 import io.outboxcdc.router.internal.continuity.Session;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
 import io.outboxcdc.router.internal.delivery.StreamErrors;
+import io.outboxcdc.sql.internal.task.RowSecurity;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -50,6 +51,10 @@ final class HoldSession implements AutoCloseable {
     static ConnectException failure(SQLException cause) {
         if (StreamErrors.isOutage(cause)) {
             return new RetriableException("Cannot update the held events.", cause);
+        }
+        if (cause instanceof RowSecurity.HiddenRowsException) {
+            return new ConnectException(
+                    TaskCode.HOLD_TABLES_UNUSABLE.message(cause.getMessage() + ". Then restart the task."));
         }
         String error = StreamErrors.describe(cause);
         return new ConnectException(
@@ -144,6 +149,8 @@ final class HoldSession implements AutoCloseable {
         if (session == null) {
             session = Session.plain(settings);
             session.one(CONFIGURE, row -> true);
+            RowSecurity.requireAllRows(
+                    session.jdbc(), tables.outbox().schema(), tables.outbox().table(), RowSecurity.HOLD_TABLES);
             session.jdbc().setAutoCommit(false);
         }
         return session;

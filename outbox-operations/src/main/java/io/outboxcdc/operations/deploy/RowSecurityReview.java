@@ -1,0 +1,56 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.internal.task.RowSecurity;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Reports row-level security that affects the pipeline's own roles. It does not affect the WAL, so it never blocks a deployment. */
+final class RowSecurityReview {
+
+    private static final String TABLES = String.join(
+            "|", RowSecurity.RELAY_TABLES, RowSecurity.HOLD_TABLES, "_slot|_slot_log|_upkeep|_partition|_dead_letter");
+
+    private static final String RELAY_OUTBOXES = """
+            SELECT nspname, o.relname FROM pg_class o JOIN pg_namespace n ON n.oid = o.relnamespace
+            JOIN pg_class s ON (s.relnamespace, s.relname) = (n.oid, (o.relname || '_shard')::name)""";
+
+    private RowSecurityReview() {}
+
+    /** Without a connector's tables, it checks those of the polling relay. */
+    static List<Finding> findings(Connection connection, Catalog catalog) throws SQLException {
+        List<TableId> outboxes = catalog.tables().isEmpty()
+                ? Sql.list(connection, RELAY_OUTBOXES, row -> new TableId(row.getString(1), row.getString(2)))
+                : catalog.tables().stream().map(CatalogTable::id).toList();
+        List<Finding> findings = new ArrayList<>();
+        for (TableId outbox : outboxes) {
+            find(connection, outbox, "relay|cdc")
+                    .filter(RowSecurity::hidesRows)
+                    .forEach(found -> findings.add(finding(found, found.policyFix() + ".")));
+            // Retention, the monitor and the commands turn row_security off, which rejects any policy.
+            find(connection, outbox, "monitor")
+                    .forEach(found -> findings.add(finding(found, "ALTER ROLE " + found.role() + " BYPASSRLS;")));
+            find(connection, outbox, "owner")
+                    .forEach(found -> findings.add(
+                            finding(found, "ALTER TABLE " + found.table() + " NO FORCE ROW LEVEL SECURITY;")));
+        }
+        return findings;
+    }
+
+    private static Stream<RowSecurity> find(Connection connection, TableId outbox, String roles) throws SQLException {
+        return RowSecurity.find(connection, outbox.schema(), outbox.name(), TABLES, "(^|_)outbox_(" + roles + ")$")
+                .stream();
+    }
+
+    private static Finding finding(RowSecurity found, String fix) {
+        return Finding.warning("TABLE_ROW_SECURITY", "table " + found.table(), found.problem(), fix);
+    }
+}
