@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -53,7 +54,10 @@ class DeliveryGuardIT {
         }
         SharedPipeline.stopIdle();
         WorkerInstallation installation = WorkerInstallation.in(folder.resolve("home"));
-        installation.install(Software.CONNECT, connectWithARenamedField().toString());
+        installation.install(
+                Software.CONNECT,
+                connectWithRenamedFields(Map.of("WorkerSourceTaskContext", "configState"))
+                        .toString());
         StackOptions options = StackOptions.of(installation.home())
                 .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce ? "enabled" : "disabled"));
         try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
@@ -76,9 +80,46 @@ class DeliveryGuardIT {
     }
 
     @Test
+    void aFieldThatOnlyARejectionOrAnOutageNeedsIsMissedAtTheStart() throws Exception {
+        SharedPipeline.stopIdle();
+        WorkerInstallation installation = WorkerInstallation.in(folder.resolve("home"));
+        installation.install(
+                Software.CONNECT,
+                connectWithRenamedFields(Map.of(
+                                "TransformationChain",
+                                "transformationStages",
+                                "AbstractWorkerSourceTask",
+                                "stopRequestedLatch"))
+                        .toString());
+
+        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
+                StackOptions.of(installation.home()), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+            ConnectRest connect = pipeline.stack().connect();
+            ConnectorVariant shipped = ConnectorVariant.named("outbox");
+
+            connect.put("outbox", shipped.json());
+            assertThat(StalledTaskIT.awaitFailure(connect).cause())
+                    .startsWith(CODE)
+                    .contains("stopRequestedLatch");
+
+            connect.put(
+                    "outbox",
+                    shipped.with(OPTION, "false")
+                            .with("offset.mismatch.strategy", "trust_slot")
+                            .json());
+            awaitGuardState(connect, true);
+            assertThat(doctor(pipeline.stack()))
+                    .contains("SAFEGUARD_OFF", "OUTAGE_WAIT", "OUTPUT_GUARD", "GAP_DETECTION");
+        }
+    }
+
+    @Test
     void anInstalledGuardIsRecordedInTheOffset() {
         try (SharedPipeline pipeline = SharedPipeline.start()) {
             awaitGuardState(pipeline.stack().connect(), true);
+            assertThat(pipeline.stack().connect().offsets("outbox").orElseThrow())
+                    .contains("\"exactly_once\":true", "offset_flush_interval_ms")
+                    .doesNotContain("outbox_safeguards_off");
         }
     }
 
@@ -99,13 +140,13 @@ class DeliveryGuardIT {
         return doctor.everything();
     }
 
-    private Path connectWithARenamedField() throws IOException {
+    private Path connectWithRenamedFields(Map<String, String> fieldByClass) throws IOException {
         Path jars = Files.createDirectory(folder.resolve("connect"));
         try (Stream<Path> originals = Files.list(TestHome.path().resolve("dev/local-stack/target/runtime/connect"))) {
             for (Path jar : originals.toList()) {
                 Path copy = jars.resolve(jar.getFileName());
                 if (jar.getFileName().toString().contains("connect-runtime")) {
-                    renameField(Files.copy(jar, copy));
+                    renameFields(Files.copy(jar, copy), fieldByClass);
                 } else {
                     Files.createSymbolicLink(copy, jar);
                 }
@@ -115,11 +156,16 @@ class DeliveryGuardIT {
     }
 
     /** A name of the same length keeps the class file valid. */
-    private static void renameField(Path jar) throws IOException {
+    private static void renameFields(Path jar, Map<String, String> fieldByClass) throws IOException {
         try (FileSystem content = FileSystems.newFileSystem(jar)) {
-            Path type = content.getPath("org/apache/kafka/connect/runtime/WorkerSourceTaskContext.class");
-            String bytes = Files.readString(type, StandardCharsets.ISO_8859_1);
-            Files.writeString(type, bytes.replace("configState", "clusterView"), StandardCharsets.ISO_8859_1);
+            for (Map.Entry<String, String> field : fieldByClass.entrySet()) {
+                Path type = content.getPath("org/apache/kafka/connect/runtime/" + field.getKey() + ".class");
+                String bytes = Files.readString(type, StandardCharsets.ISO_8859_1);
+                Files.writeString(
+                        type,
+                        bytes.replace(field.getValue(), field.getValue().toUpperCase(Locale.ROOT)),
+                        StandardCharsets.ISO_8859_1);
+            }
         }
     }
 }

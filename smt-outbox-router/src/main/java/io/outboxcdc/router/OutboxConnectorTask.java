@@ -87,7 +87,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         try {
             started = super.start(config);
         } catch (RuntimeException e) {
-            throw errors.classify(StartErrors.retriableIfDisconnected(e));
+            throw errors.classify(StartErrors.retriableIfDisconnected(e, confirmer.isPresent()));
         }
         tuning = StreamTuning.apply(started, config);
         confirmer = Optional.of(new SlotConfirmer(

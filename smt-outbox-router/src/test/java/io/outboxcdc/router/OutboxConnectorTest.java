@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class OutboxConnectorTest {
 
@@ -41,5 +42,10 @@ class OutboxConnectorTest {
                 .filteredOn(option -> option.name().equals("delivery.guard.required"))
                 .singleElement()
                 .satisfies(option -> assertThat(option.errorMessages()).hasSize(errors));
+    }
+
+    @Test
+    void aTaskWhoseContinuityCheckHasNotRunPublishesNothing() {
+        assertThatThrownBy(new OutboxConnectorTask()::doPoll).hasMessageStartingWith("CONTINUITY_UNCHECKED:");
     }
 }

@@ -4,6 +4,7 @@ import io.outboxcdc.router.internal.config.RouterOption;
 import io.outboxcdc.router.internal.metrics.LocalCounts;
 import io.outboxcdc.router.internal.metrics.RouterMetric;
 import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,6 +39,34 @@ class ReferencePagesTest {
     @Test
     void theDeadLetterPageIsWhatTheCodeSays() throws IOException {
         assertIsOrWrite("dead-letter-reasons.md", reasonsPage());
+    }
+
+    @Test
+    void theRunbookListsEveryTaskCode() throws IOException {
+        String runbook = "../how-to/react-to-a-slot-alert.md";
+        String heading = "| Code | Class | Fails after | Action |\n|---|---|---|---|\n";
+        String page = Files.readString(REFERENCE.resolve(runbook));
+        assertThat(page).contains(heading);
+        int start = page.indexOf(heading) + heading.length();
+
+        assertIsOrWrite(
+                runbook, page.substring(0, start) + taskCodeRows() + page.substring(page.indexOf("\n\n", start)));
+    }
+
+    /** Codes that differ only by name share a row. */
+    private static String taskCodeRows() {
+        Map<String, String> codesByCells = new LinkedHashMap<>();
+        for (TaskCode code : TaskCode.values()) {
+            String time =
+                    code.failsAfter().map(limit -> limit.toSeconds() + " s").orElse("no limit");
+            codesByCells.merge(
+                    String.join(" | ", code.kind().name().toLowerCase(Locale.ROOT), time, code.remedy()),
+                    "`" + code + "`",
+                    (first, next) -> first + ", " + next);
+        }
+        return codesByCells.entrySet().stream()
+                .map(row -> "| " + row.getValue() + " | " + row.getKey() + " |")
+                .collect(Collectors.joining("\n"));
     }
 
     private static void assertIsOrWrite(String file, String expected) throws IOException {

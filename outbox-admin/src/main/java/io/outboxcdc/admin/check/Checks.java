@@ -36,6 +36,7 @@ public final class Checks {
             ConverterChecks.run(pipeline, facts, out);
             ConnectorChecks.run(pipeline, facts, out);
             KafkaChecks.run(pipeline, facts, out);
+            SafeguardChecks.run(pipeline, facts, out);
             TransformChecks.run(pipeline, facts, out);
         }
         facts.database().ifPresent(catalog -> database(pipeline, facts, catalog, out));

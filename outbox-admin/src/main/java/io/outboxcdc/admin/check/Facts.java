@@ -6,6 +6,7 @@ import io.outboxcdc.admin.model.Pipeline;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -18,7 +19,18 @@ public record Facts(String name, List<Connector> connectors, Optional<Catalog> d
 
     /** A deployed connector. The plugin's {@code version} is empty text before Connect 4.1. */
     public record Connector(
-            String name, String state, String version, Pipeline pipeline, Optional<Boolean> deliveryGuard) {
+            String name,
+            String state,
+            String version,
+            Pipeline pipeline,
+            Optional<Boolean> deliveryGuard,
+            Set<String> safeguardsOff) {
+
+        /** One whose offset lists no safeguard as off. */
+        public Connector(
+                String name, String state, String version, Pipeline pipeline, Optional<Boolean> deliveryGuard) {
+            this(name, state, version, pipeline, deliveryGuard, Set.of());
+        }
 
         /** One whose offset does not say whether its task has a delivery guard. */
         public Connector(String name, String state, String version, Pipeline pipeline) {

@@ -210,7 +210,10 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
 
     /** The first router that accepts the table's changes, whether or not the connector captures them. */
     public Optional<Router> routerOf(TableId table) {
+        boolean signals = settings.list("signal.data.collection").stream()
+                .anyMatch(name -> name.replace("\"", "").equalsIgnoreCase(table.toString()));
         return routers.stream()
+                .filter(router -> router.stock() || !signals)
                 .filter(router -> router.stock()
                         || router.options().matches(TABLES, table.toString()).orElse(true))
                 .filter(router -> chain().reaches(router, table))

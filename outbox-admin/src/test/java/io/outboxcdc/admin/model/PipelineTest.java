@@ -81,4 +81,18 @@ class PipelineTest {
         Stream.of(settings).map(setting -> setting.split("=", 2)).forEach(pair -> config.put(pair[0], pair[1]));
         return Pipeline.of(config);
     }
+
+    @Test
+    void theSignalTableIsNoOutbox() {
+        Pipeline everyTable = Pipeline.of(Map.of(
+                "transforms",
+                "r",
+                "transforms.r.type",
+                "io.outboxcdc.router.OutboxRouter",
+                "signal.data.collection",
+                "public.commands"));
+
+        assertThat(everyTable.isOutbox(new TableId("public", "commands"))).isFalse();
+        assertThat(everyTable.isOutbox(new TableId("public", "outbox"))).isTrue();
+    }
 }

@@ -4,11 +4,13 @@ import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.sql.internal.task.Safeguard;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * A connector as Connect reports it.
@@ -57,7 +59,11 @@ public record ConnectorFacts(
                 state,
                 version,
                 Pipeline.of(config),
-                offset.value().flatMap(stored -> stored).flatMap(StoredOffset::deliveryGuard));
+                offset.value().flatMap(stored -> stored).flatMap(StoredOffset::deliveryGuard),
+                offset.value().flatMap(stored -> stored).stream()
+                        .flatMap(stored -> stored.safeguardsOff().stream())
+                        .map(Safeguard::name)
+                        .collect(Collectors.toSet()));
     }
 
     /** Whether the connector and at least one task are RUNNING. */

@@ -31,7 +31,7 @@ public enum TaskCode {
     TOPIC_STALLED(Duration.ofSeconds(40), "Check the topic's partitions, `min.insync.replicas` and quotas."),
     STREAM_FAILED(Duration.ofSeconds(45), "Fix the SQL error in the message."),
     ROW_NOT_KEPT(Duration.ofSeconds(50), "Let the connector open another database connection."),
-    LOGIN_REFUSED(Waits.LIMIT, "Correct the password, the role or `pg_hba.conf`."),
+    LOGIN_REFUSED(Waits.LIMIT, "Correct the role or `pg_hba.conf`."),
     SLOT_IN_USE(Waits.LIMIT, "Stop the slot's other client."),
     SERVER_READ_ONLY(Waits.LIMIT, Remedy.USE_PRIMARY),
     SERVER_CHANGED(Waits.LIMIT, Remedy.USE_PRIMARY),

@@ -1,4 +1,4 @@
-/** The router's options and their parsed values. Internal: may change in any release. */
+/** SMT: the router's options and their parsed values. Internal: may change in any release. */
 @NullMarked
 package io.outboxcdc.router.internal.config;
 

@@ -13,14 +13,18 @@ public final class StartErrors {
     /** A lost connection, a shutdown, or no free connection. */
     private static final Pattern DISCONNECTED = Pattern.compile("0800[0136]|57P0[123]|53300");
 
+    /** NOLOGIN or pg_hba.conf. Once the task has connected, that means maintenance rather than a wrong setting. */
+    private static final String LOCKED_OUT = "28000";
+
     private static final int MAX_CAUSES = 20;
 
     private StartErrors() {}
 
-    public static RuntimeException retriableIfDisconnected(RuntimeException error) {
+    public static RuntimeException retriableIfDisconnected(RuntimeException error, boolean reconnecting) {
         boolean disconnected = Stream.<Throwable>iterate(error, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
-                .anyMatch(cause -> cause instanceof SQLException sql && isDisconnected(sql));
+                .anyMatch(cause -> cause instanceof SQLException sql
+                        && (isDisconnected(sql) || (reconnecting && LOCKED_OUT.equals(sql.getSQLState()))));
         return disconnected && !(error instanceof RetriableException)
                 ? new RetriableException("The database became unavailable while the task started.", error)
                 : error;

@@ -1,4 +1,4 @@
-/** Reads Debezium's change records and logical messages as outbox rows. Internal: may change in any release. */
+/** SMT: reads Debezium's change records and logical messages as outbox rows. Internal: may change in any release. */
 @NullMarked
 package io.outboxcdc.router.internal.decode;
 

@@ -188,6 +188,9 @@ public final class DeliveryGuard {
     @SuppressWarnings("FutureReturnValueIgnored") // close() cancels it
     private void watch(Optional<String> offsetsTopic) {
         offsetsTopic.ifPresent(topic -> watchdog.execute(() -> OffsetsCompaction.enable(admin, topic)));
+        if (transactional) {
+            watchdog.execute(() -> BrokerDefects.warn(admin));
+        }
         StallDetector detector = new StallDetector(pending, topics -> TopicHealth.read(admin, topics));
         long interval = StallDetector.INTERVAL.toMillis();
         watchdog.scheduleWithFixedDelay(

@@ -1,4 +1,4 @@
-/** Keeps the task's commits safe and turns silent stalls into failures. Internal: may change in any release. */
+/** Connector: keeps the task's commits safe and turns silent stalls into failures. Internal: may change in any release. */
 @NullMarked
 package io.outboxcdc.router.internal.delivery;
 

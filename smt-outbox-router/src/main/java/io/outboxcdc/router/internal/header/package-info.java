@@ -1,4 +1,4 @@
-/** Parses the headers column and the trace context. Internal: may change in any release. */
+/** SMT: parses the headers column and the trace context. Internal: may change in any release. */
 @NullMarked
 package io.outboxcdc.router.internal.header;
 

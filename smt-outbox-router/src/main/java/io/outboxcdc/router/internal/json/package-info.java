@@ -1,4 +1,4 @@
-/** Converts between JSON text and Connect data. Internal: may change in any release. */
+/** SMT: converts between JSON text and Connect data. Internal: may change in any release. */
 @NullMarked
 package io.outboxcdc.router.internal.json;
 

@@ -1,4 +1,4 @@
-/** Counts what the router does and exposes the counts as worker metrics. Internal: may change in any release. */
+/** SMT: counts what the router does and exposes the counts as worker metrics. Internal: may change in any release. */
 @NullMarked
 package io.outboxcdc.router.internal.metrics;
 

@@ -1,4 +1,4 @@
-/** Names, limits and codes that the other packages share. Internal: may change in any release. */
+/** SMT: names, limits and codes that the other packages share. Internal: may change in any release. */
 @NullMarked
 package io.outboxcdc.router.internal.model;
 

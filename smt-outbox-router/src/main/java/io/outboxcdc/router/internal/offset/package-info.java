@@ -1,4 +1,4 @@
-/** Resumes the stream exactly after the stored offset. Internal: may change in any release. */
+/** Connector: resumes the stream exactly after the stored offset. Internal: may change in any release. */
 @NullMarked
 package io.outboxcdc.router.internal.offset;
 

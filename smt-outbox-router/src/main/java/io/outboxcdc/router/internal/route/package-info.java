@@ -1,4 +1,4 @@
-/** Turns an outbox row into an event or a dead letter. Internal: may change in any release. */
+/** SMT: turns an outbox row into an event or a dead letter. Internal: may change in any release. */
 @NullMarked
 package io.outboxcdc.router.internal.route;
 

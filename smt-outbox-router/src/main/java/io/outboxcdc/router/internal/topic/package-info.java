@@ -1,4 +1,4 @@
-/** Maps aggregate types to topics that Kafka accepts. Internal: may change in any release. */
+/** SMT: maps aggregate types to topics that Kafka accepts. Internal: may change in any release. */
 @NullMarked
 package io.outboxcdc.router.internal.topic;
 

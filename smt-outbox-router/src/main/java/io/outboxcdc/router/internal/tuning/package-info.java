@@ -1,4 +1,4 @@
-/** Internal: removes per-event bookkeeping from Debezium and Connect. Nothing here changes a record or an offset. */
+/** Connector: removes per-event bookkeeping from Debezium and Connect. Nothing here changes a record or an offset. */
 @NullMarked
 package io.outboxcdc.router.internal.tuning;
 

@@ -1,4 +1,4 @@
-/** Validates the options, alone and together, and parses them. Internal: may change in any release. */
+/** SMT: validates the options, alone and together, and parses them. Internal: may change in any release. */
 @NullMarked
 package io.outboxcdc.router.internal.validate;
 
