@@ -142,7 +142,7 @@ final class WatchedPipeline implements AutoCloseable {
                 "alert.webhook.url=http://127.0.0.1:" + webhook.getAddress().getPort() + "/",
                 "alert.resolve.after=1s"));
         settings.forEach((key, value) -> lines.add(key + "=" + value));
-        return Files.write(folder.resolve("monitor.properties"), lines);
+        return Files.write(folder.resolve("monitor.properties"), lastOfEach(lines));
     }
 
     SlotMonitor monitor() {
