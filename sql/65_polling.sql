@@ -98,8 +98,9 @@ BEGIN
         EXECUTE 'ALTER TABLE public.outbox ' || missing;
     END IF;
     IF unnumbered THEN
-        -- An identity would number the rows by their places, and a later one can lie before an earlier one, in a gap. The
-        -- numbers are written by changing the type: an UPDATE would ask the checks, which older rows need not pass.
+        -- Number the existing rows in transaction order. Adding an identity column would use their physical order, in
+        -- which a later row can fill a gap before an earlier one. ALTER TYPE writes the numbers, because an UPDATE
+        -- would evaluate check constraints that older rows may violate.
         CREATE TEMPORARY TABLE outbox_written ON COMMIT DROP AS
             SELECT id, row_number() OVER (ORDER BY
                 CASE WHEN current_setting('track_commit_timestamp')::boolean THEN pg_xact_commit_timestamp(xmin) END NULLS FIRST,
@@ -135,15 +136,17 @@ BEGIN
         leased_until timestamptz,
         batch        bigint      NOT NULL DEFAULT 0
     );
-    -- The note of the last batch with dead letters. It identifies the batch after a redrive has replaced some of its rows.
+    -- Identifies the last batch with dead letters, so that a relay recognizes it even after a redrive has replaced some
+    -- of its rows.
     IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'letter_batch') THEN
         ALTER TABLE public.outbox_shard ADD COLUMN letter_batch text;
     END IF;
-    -- When a relay began to record its letters, and the size above which an earlier row may be an event's only copy.
+    -- letters_since is when a relay began to record its dead letters. Retention keeps earlier rows above
+    -- large_row_bytes, because a dead letter may have omitted their payload.
     IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'letters_since') THEN
         ALTER TABLE public.outbox_shard ADD COLUMN letters_since timestamptz, ADD COLUMN large_row_bytes bigint;
     END IF;
-    -- As in 25_upkeep.sql, which the relay does not need otherwise.
+    -- The same objects as in 25_upkeep.sql, so that the relay does not depend on that script.
     IF to_regclass('public.outbox_kept_row') IS NULL THEN
         CREATE TABLE public.outbox_kept_row (
             event_id text        PRIMARY KEY,
@@ -181,7 +184,7 @@ BEGIN
 END
 $polling$;
 
--- What reads, wakes and may.
+-- The relay's index, its notification trigger and its privileges.
 DO $access$
 DECLARE
     installed constant jsonb := current_setting('outbox_script.installed');
@@ -194,19 +197,20 @@ BEGIN
         RETURN;
     END IF;
 
-    -- The shard of an event. A NULL aggregate_id, which the checks refuse, is read too, to become a dead letter. All types are
-    -- exact: a function of the same name in public could be nearer else.
+    -- Returns an event's shard. A NULL aggregate_id, which the constraints normally reject, also gets one, so that its
+    -- row becomes a dead letter. The argument types match exactly, so that no function of the same name in public is
+    -- preferred.
     CREATE OR REPLACE FUNCTION public.outbox_shard_of(aggregate_id text, shards int) RETURNS int
     LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $shard$
         SELECT ((hashtextextended(coalesce(aggregate_id, ''), 0::bigint) & 9223372036854775807) % shards::bigint)::int
     $shard$;
-    -- Whoever inserts evaluates the index.
+    -- Every writer needs this privilege, because an INSERT evaluates the index expression.
     GRANT EXECUTE ON FUNCTION public.outbox_shard_of(text, int) TO PUBLIC;
 
-    -- PostgreSQL lets transactions that notify commit only one after the other, so a writer does it only when a shard that it
-    -- writes to sleeps. A sleeping shard holds an advisory lock; a writer takes a share in it until its transaction ends, and
-    -- as long as there is one the shard does not fall asleep. So no event is left without either. The channel is named like
-    -- the table.
+    -- Notifies the relay only if a written shard is idle, because PostgreSQL serializes the commits of transactions
+    -- that use NOTIFY. The relay holds an exclusive advisory lock for each idle shard. A writer that gets the lock in
+    -- shared mode keeps it until its transaction ends, which keeps the relay polling. Every event is therefore either
+    -- notified or polled. The channel has the table's name.
     CREATE OR REPLACE FUNCTION public.outbox_wake_relays() RETURNS trigger
     LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $wake$
     BEGIN
@@ -227,12 +231,13 @@ BEGIN
         PERFORM public.outbox_lock();
         EXECUTE format('CREATE INDEX outbox_unpublished ON public.outbox (public.outbox_shard_of(aggregate_id, %s), seq) '
             'WHERE published_at IS NULL', shards);
-        -- Each event is inserted, marked and deleted.
+        -- Vacuum early: each row is inserted, updated and deleted.
         ALTER TABLE public.outbox SET (autovacuum_vacuum_scale_factor = 0.02, autovacuum_analyze_scale_factor = 0.02);
     END IF;
 
-    -- PostgreSQL asks the checks at each UPDATE. A row that was there before them must be marked all the same, and what was
-    -- legal once need not be looked at again. The role cannot insert.
+    -- Exempt the relay from the check constraint, which PostgreSQL evaluates at every UPDATE. The relay must be able to
+    -- mark invalid rows that predate the constraint, and valid rows need no second check. This is safe because it
+    -- cannot insert.
     SELECT pg_get_constraintdef(oid) INTO existing FROM pg_constraint
     WHERE conrelid = 'public.outbox'::regclass AND conname = 'outbox_event_legal';
     IF position('''outbox_relay''' IN existing) = 0 THEN
@@ -243,7 +248,7 @@ BEGIN
             CASE WHEN EXISTS (SELECT FROM public.outbox) THEN 'NOT VALID' END);
     END IF;
 
-    -- Each argument of a trigger is kept with a zero byte behind it.
+    -- pg_trigger terminates each trigger argument with a zero byte.
     SELECT split_part(encode(tgargs, 'escape'), '\000', 1) INTO trigger_shards FROM pg_trigger
     WHERE tgrelid = 'public.outbox'::regclass AND tgname = 'outbox_wake_relays';
     IF wake = 'off' THEN

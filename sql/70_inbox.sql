@@ -56,7 +56,7 @@ EXCEPTION WHEN insufficient_privilege THEN
 END
 $roles$;
 
--- A table of that name that is not ours is never touched, nor written into. All that is wrong with it in one error.
+-- Stop if an unrelated table has the inbox's name, and leave it unchanged. One error lists all differences.
 DO $shape$
 DECLARE
     key_columns text;
@@ -91,8 +91,8 @@ BEGIN
 END
 $shape$;
 
--- Ids are text, since other producers than our outbox have ids of other forms. "C": compared as bytes, which is quick and
--- the same on every server.
+-- Message ids are text, because other producers do not always use UUIDs. The "C" collation compares bytes, which is
+-- fast and gives the same order on every server.
 CREATE TABLE IF NOT EXISTS public.inbox (
     consumer   text COLLATE "C" NOT NULL,
     message_id text COLLATE "C" NOT NULL,
@@ -102,7 +102,7 @@ CREATE TABLE IF NOT EXISTS public.inbox (
     CONSTRAINT inbox_message_id_not_blank CHECK (message_id ~ '\S')
 );
 
--- lane: what keeps its order, made of topic and key. The rows of a lane are worked on by rising seq.
+-- lane is a hash of topic and key. The messages of a lane are processed in seq order.
 CREATE TABLE IF NOT EXISTS public.inbox_message (
     seq              bigint           GENERATED ALWAYS AS IDENTITY,
     consumer         text COLLATE "C" NOT NULL,
@@ -142,11 +142,12 @@ CREATE TABLE IF NOT EXISTS public.inbox_offset (
     PRIMARY KEY (consumer, topic, record_partition, range_id, segment)
 ) WITH (fillfactor = 25);
 
--- Each only where it is missing: CREATE INDEX IF NOT EXISTS waits for every open transaction that has written, and all
--- consumers would wait behind it.
+-- Check the catalog first. CREATE INDEX IF NOT EXISTS waits for all open writes even if the index exists, and blocks
+-- every consumer meanwhile.
 DO $indexes$
 BEGIN
-    -- For retention, which deletes the oldest in batches. Partitions by time could not have the inbox's primary key.
+    -- For retention, which deletes the oldest claims in batches. Partitioning by time is not an option, because the
+    -- primary key would have to include the time.
     IF NOT EXISTS (SELECT FROM pg_indexes WHERE schemaname = 'public' AND tablename = 'inbox'
             AND indexname = 'inbox_claimed_at') THEN
         CREATE INDEX inbox_claimed_at ON public.inbox (consumer, claimed_at);
@@ -155,12 +156,13 @@ BEGIN
             AND indexname = 'inbox_message_lane') THEN
         CREATE INDEX inbox_message_lane ON public.inbox_message (consumer, lane, seq);
     END IF;
-    -- Earlier versions had some that no query reads any more. Before the others are made, since it takes the strongest lock.
+    -- Drop the unused indexes of earlier versions. This takes the strongest lock, so it precedes the creation of their
+    -- replacements.
     IF to_regclass('public.inbox_message_due') IS NOT NULL OR to_regclass('public.inbox_message_failed') IS NOT NULL THEN
         DROP INDEX IF EXISTS public.inbox_message_due, public.inbox_message_failed;
     END IF;
-    -- What failed is found by its time and the rest apart from it, so that any number of keys can wait for their next attempt,
-    -- or for a person.
+    -- Separate indexes for new messages and for retries keep both lookups fast, however many keys are waiting or
+    -- parked.
     IF NOT EXISTS (SELECT FROM pg_indexes WHERE schemaname = 'public' AND tablename = 'inbox_message'
             AND indexname = 'inbox_message_new') THEN
         CREATE INDEX inbox_message_new ON public.inbox_message (consumer, lane, seq) WHERE attempts = 0;
@@ -170,7 +172,7 @@ BEGIN
         CREATE INDEX inbox_message_retry ON public.inbox_message (consumer, next_attempt_at)
             WHERE state = 'waiting' AND attempts > 0;
     END IF;
-    -- For the monitor, which counts parked messages however many others wait.
+    -- Lets the monitor count parked messages without scanning the waiting ones.
     IF NOT EXISTS (SELECT FROM pg_indexes WHERE schemaname = 'public' AND tablename = 'inbox_message'
             AND indexname = 'inbox_message_parked') THEN
         CREATE INDEX inbox_message_parked ON public.inbox_message (consumer) WHERE state = 'parked';
@@ -203,13 +205,14 @@ BEGIN
         END IF;
         EXECUTE format('ALTER TABLE public.%I OWNER TO inbox_owner', found.name);
     END LOOP;
-    -- The table's comment is set at the end of this script.
+    -- The end of this script sets the table's comment, so an empty table without one was just created.
     is_new := obj_description('public.inbox'::regclass, 'pg_class') IS NULL AND NOT EXISTS (SELECT FROM public.inbox);
     -- At the first installation only, so that applying this again does not undo a REVOKE.
     IF is_new AND NOT has_database_privilege('inbox_consumer', current_database(), 'CONNECT') THEN
         EXECUTE format('GRANT CONNECT ON DATABASE %I TO inbox_consumer', current_database());
     END IF;
-    -- On new tables, other grants come from ALTER DEFAULT PRIVILEGES. On existing ones, a consumer may depend on them.
+    -- Revoke other roles' grants on new tables, where they come from ALTER DEFAULT PRIVILEGES. On existing tables, only
+    -- warn, because a consumer may depend on them.
     SELECT format('REVOKE ALL ON public.inbox, public.inbox_message, %s FROM ', counter)
             || string_agg(DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, ', ') INTO revocation
     FROM pg_class, aclexplode(relacl)
@@ -239,7 +242,8 @@ $ownership$;
 GRANT SELECT, INSERT ON public.inbox TO inbox_consumer;
 GRANT SELECT, INSERT, UPDATE, DELETE ON public.inbox_message TO inbox_consumer;
 GRANT SELECT, INSERT, UPDATE ON public.inbox_offset TO inbox_consumer;
--- Enough to count parked messages. The outbox's monitor role may not exist on a consumer's server.
+-- Lets the monitor count parked messages. It goes to pg_monitor, because the outbox's monitor role may not exist on a
+-- consumer's server.
 GRANT SELECT (consumer, state) ON public.inbox_message TO pg_monitor;
 
 COMMENT ON TABLE public.inbox_offset IS

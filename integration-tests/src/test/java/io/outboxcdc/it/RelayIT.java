@@ -1,8 +1,8 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.relay.database.Database;
-import io.outboxcdc.relay.database.Sleep;
-import io.outboxcdc.relay.database.WakeUpCalls;
+import io.outboxcdc.relay.database.IdleLock;
+import io.outboxcdc.relay.database.NotificationListener;
 import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -299,11 +299,12 @@ class RelayIT {
         Database database = new Database(
                 RelayStack.jdbcUrl(stack.parts().postgres()), "outbox_relay", RelayStack.PASSWORD, TableName.OUTBOX);
         try (Connection relay = database.connect();
-                WakeUpCalls listener = new WakeUpCalls(database, Duration.ofSeconds(1), calls::incrementAndGet)) {
+                NotificationListener listener =
+                        new NotificationListener(database, Duration.ofSeconds(1), calls::incrementAndGet)) {
             new Thread(listener, "listener").start();
             await("it listens").atMost(SOON).until(() -> calls.get() == 1);
             for (int shard = 0; shard < 4; shard++) {
-                assertThat(new Sleep(relay, TableName.OUTBOX, shard).begin()).isTrue();
+                assertThat(new IdleLock(relay, TableName.OUTBOX, shard).begin()).isTrue();
             }
 
             outbox.insert(OutboxRow.of("calling"));

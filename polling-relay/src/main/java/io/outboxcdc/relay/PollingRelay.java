@@ -5,9 +5,9 @@ import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.relay.database.CleanUp;
 import io.outboxcdc.relay.database.LetterRows;
+import io.outboxcdc.relay.database.NotificationListener;
 import io.outboxcdc.relay.database.OutboxLayout;
 import io.outboxcdc.relay.database.Statements;
-import io.outboxcdc.relay.database.WakeUpCalls;
 import io.outboxcdc.relay.hold.HoldChecks;
 import io.outboxcdc.relay.publish.Topics;
 import io.outboxcdc.relay.serve.Counts;
@@ -51,7 +51,7 @@ public final class PollingRelay implements AutoCloseable {
     private final Admin admin;
     private final Shards shards;
     private final ReadOnlyServer server;
-    private final WakeUpCalls calls;
+    private final NotificationListener listener;
     private final CleanUp cleanUp;
     private final ScheduledExecutorService timers;
     private boolean closed;
@@ -74,7 +74,7 @@ public final class PollingRelay implements AutoCloseable {
                 retention.batchRows(),
                 Long.parseLong(Objects.requireNonNull(configuration.router().get("max.record.bytes"))
                         .strip()));
-        this.calls = new WakeUpCalls(configuration.database(), RECONNECT, shards::call);
+        this.listener = new NotificationListener(configuration.database(), RECONNECT, shards::wake);
         this.timers = Executors.newScheduledThreadPool(3, work -> daemon(work, "relay-timer"));
         try {
             this.server = ReadOnlyServer.start(
@@ -86,12 +86,12 @@ public final class PollingRelay implements AutoCloseable {
     }
 
     /**
-     * Looks at the outbox and begins to publish.
+     * Validates the outbox and starts publishing.
      *
-     * @throws ConfigurationException when the outbox is not fit for it; it names every problem
-     * @throws IOException when the port for metrics cannot be used
-     * @throws SQLException when the database does not answer
-     * @throws org.apache.kafka.common.KafkaException when settings of Kafka's client are not good
+     * @throws ConfigurationException listing every reason why the relay cannot use the outbox
+     * @throws IOException if the HTTP port cannot be opened
+     * @throws SQLException if the database is unavailable
+     * @throws org.apache.kafka.common.KafkaException if the Kafka client settings are invalid
      */
     public static PollingRelay start(Configuration configuration)
             throws ConfigurationException, IOException, SQLException {
@@ -124,9 +124,9 @@ public final class PollingRelay implements AutoCloseable {
         return relay;
     }
 
-    /** The router looks at the columns with the first row: one that is made up tells before there is any. */
+    /** The router validates the columns at its first row, so routing a dummy row reveals errors at startup. */
     private static void checkColumns(OutboxLayout layout, Configuration configuration) throws ConfigurationException {
-        // As they are given: one that is no good ends the start, in the router's words.
+        // Validates the unchanged options first, so that an invalid one fails with the router's own message.
         RelayContext.records(configuration, layout, configuration.router());
         Map<String, String> options = new HashMap<>(configuration.router());
         options.put("on.invalid.event", "dead-letter");
@@ -151,22 +151,22 @@ public final class PollingRelay implements AutoCloseable {
         var ticking = timers.scheduleWithFixedDelay(shards::tick, 0, tick, TimeUnit.MILLISECONDS);
         var measuring = timers.scheduleWithFixedDelay(shards::measure, tick, tick, TimeUnit.MILLISECONDS);
         long interval = configuration.retention().interval().toMillis();
-        var cleaning = timers.scheduleWithFixedDelay(this::removeOld, interval, interval, TimeUnit.MILLISECONDS);
+        var cleaning = timers.scheduleWithFixedDelay(this::deleteExpired, interval, interval, TimeUnit.MILLISECONDS);
         assert !ticking.isDone() && !measuring.isDone() && !cleaning.isDone();
-        daemon(calls, "relay-listener").start();
+        daemon(listener, "relay-listener").start();
     }
 
-    /** Where the metrics are. */
+    /** The base URL of the metrics and health endpoints. */
     public URI url() {
         return server.url();
     }
 
-    /** What a metric is now. */
+    /** The current value of a metric. */
     public long count(RelayMetric metric) {
         return counts.get(metric);
     }
 
-    private void removeOld() {
+    private void deleteExpired() {
         try {
             int removed;
             do {
@@ -178,14 +178,14 @@ public final class PollingRelay implements AutoCloseable {
         }
     }
 
-    /** Ends after the batches that are under way. Without effect the second time. */
+    /** Stops after the current batches. Further calls do nothing. */
     @Override
     public synchronized void close() {
         if (closed) {
             return;
         }
         closed = true;
-        calls.close();
+        listener.close();
         timers.shutdown();
         try {
             if (!timers.awaitTermination(10, TimeUnit.SECONDS)) {

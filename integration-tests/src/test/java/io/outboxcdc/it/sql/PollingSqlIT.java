@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.relay.database.Sleep;
+import io.outboxcdc.relay.database.IdleLock;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Tag;
@@ -291,10 +291,10 @@ class PollingSqlIT extends EachPostgresVersion {
         try (Connection relay = database.connect();
                 Statement listen = relay.createStatement()) {
             listen.execute("LISTEN outbox");
-            Sleep sleep = new Sleep(relay, TableName.OUTBOX, shard);
+            IdleLock sleep = new IdleLock(relay, TableName.OUTBOX, shard);
 
             assertThat(callsAfter(relay, Events.INSERT)).isEmpty();
-            assertThat(new Sleep(relay, TableName.OUTBOX, (shard + 1) % 4).begin())
+            assertThat(new IdleLock(relay, TableName.OUTBOX, (shard + 1) % 4).begin())
                     .isTrue();
             assertThat(callsAfter(relay, Events.INSERT)).isEmpty();
             assertThat(sleep.begin()).isTrue();
@@ -312,7 +312,7 @@ class PollingSqlIT extends EachPostgresVersion {
         try (Connection relay = database.connect();
                 Connection writer = database.connect();
                 Statement insert = writer.createStatement()) {
-            Sleep sleep = new Sleep(relay, TableName.OUTBOX, shard);
+            IdleLock sleep = new IdleLock(relay, TableName.OUTBOX, shard);
             writer.setAutoCommit(false);
             insert.execute(Events.INSERT);
 
@@ -329,7 +329,7 @@ class PollingSqlIT extends EachPostgresVersion {
         try (Connection relay = database.connect();
                 Statement listen = relay.createStatement()) {
             listen.execute("LISTEN outbox");
-            assertThat(new Sleep(relay, TableName.OUTBOX, shard).begin()).isTrue();
+            assertThat(new IdleLock(relay, TableName.OUTBOX, shard).begin()).isTrue();
 
             assertThat(callsAfter(relay, Events.INSERT)).isEmpty();
         }
@@ -365,7 +365,7 @@ class PollingSqlIT extends EachPostgresVersion {
         scripts.applyTo(database.connect());
         int shard = Integer.parseInt(database.one("SELECT outbox_shard_of('7', 4)"));
         try (Connection relay = database.connect()) {
-            assertThat(new Sleep(relay, TableName.OUTBOX, shard).begin()).isTrue();
+            assertThat(new IdleLock(relay, TableName.OUTBOX, shard).begin()).isTrue();
             assertThatThrownBy(() -> database.runAs("postgres", write)).hasMessageContaining("NOTIFY");
 
             scripts.with("outbox.polling_notify", "off").applyTo(database.connect());

@@ -8,90 +8,96 @@ import java.sql.SQLException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs a handler, and tells a message that is bad from a database that cannot take it. Whether a database is away shows when
- * the next transaction begins, so a session that ended is blamed on the message at first: else one that costs its session each
- * time (a hang until {@code idle_in_transaction_session_timeout}) would stop all others for ever.
+ * Runs a handler, and distinguishes a failing message from a failing database. A lost connection is first attributed to
+ * the message, because a real outage shows when the next transaction begins. Otherwise a message that always ends its
+ * session, for example by hanging until {@code idle_in_transaction_session_timeout}, would block all others forever.
  */
 final class Attempt {
 
     private static final int VALIDATION_SECONDS = 5;
 
-    /** A full disk lets a claim through and refuses the effect (postgresql.org/docs, appendix A). */
+    /** The SQLSTATE {@code disk_full}. On a full disk, the claim can succeed while the handler's writes fail. */
     private static final String DISK_FULL = "53100";
 
-    /** In the path of each file that a query makes for itself, and so in the error, in any language. */
+    /**
+     * Part of every temporary file's path, so it identifies a query that filled the disk itself, in any server
+     * language.
+     */
     private static final String TEMPORARY_FILE = "pgsql_tmp";
 
     private final MessageHandler handler;
-    private final BooleanSupplier isBrokenOff;
+    private final BooleanSupplier isAborted;
     private @Nullable InboxMessage interrupted;
 
-    /** @param isBrokenOff whether messages are to be left to the next consumer from now on */
-    Attempt(MessageHandler handler, BooleanSupplier isBrokenOff) {
+    /** @param isAborted whether the consumer is shutting down and must leave further messages to its successor */
+    Attempt(MessageHandler handler, BooleanSupplier isAborted) {
         this.handler = handler;
-        this.isBrokenOff = isBrokenOff;
+        this.isAborted = isAborted;
     }
 
     /**
-     * @throws HandlerFailure when it is the message's fault, as far as one can see
-     * @throws SQLException when it is the database's
-     * @throws BrokenOffException before the handler has it
+     * Passes one message to the handler.
+     *
+     * @throws HandlerFailure if the message appears to be the cause
+     * @throws SQLException if the database is the cause
+     * @throws ShutdownException if the consumer is shutting down; the handler was not called
      */
     @SuppressWarnings("try") // The trace is only closed.
     void run(Connection connection, Connection handlersView, InboxMessage message) throws HandlerFailure, SQLException {
-        if (isBrokenOff.getAsBoolean()) {
-            throw new BrokenOffException();
+        if (isAborted.getAsBoolean()) {
+            throw new ShutdownException();
         }
         try (MessageTrace ignored = handler instanceof MessageTrace.EnteredByHandler
                 ? MessageTrace.NONE
                 : MessageTrace.enter(message::header)) {
             handler.handle(handlersView, message);
         } catch (StackOverflowError | OutOfMemoryError e) {
-            // What the call held is free again: one message that is too large must not end each consumer that meets it.
-            throw judged(e, connection, false);
+            // The handler's memory is free again. One oversized message must not stop every consumer that reads it.
+            throw classify(e, connection, false);
         } catch (VirtualMachineError e) {
             throw e;
         } catch (Throwable e) {
             if (Thread.interrupted() || e instanceof InterruptedException) {
                 interrupted = message;
             }
-            throw judged(e, connection, false);
+            throw classify(e, connection, false);
         }
     }
 
     /**
-     * The last message whose handler was interrupted, if one was. Somebody may want this thread to end, or the handler has a time limit of its own: so
-     * it counts as a failure, else the message would end each consumer that meets it.
+     * The last message whose handler was interrupted, or null. The interrupt may be a shutdown request or the handler's
+     * own timeout. It counts as a failed attempt, because the message could otherwise stop every consumer that reads
+     * it.
      */
     @Nullable
     InboxMessage interrupted() {
         return interrupted;
     }
 
-    /** What can only be checked at the end (deferred constraints, serialization) shows here. */
+    /** Commits. Deferred constraint violations and serialization failures occur here, and count as handler failures. */
     void commit(Transaction transaction) throws HandlerFailure, SQLException {
         try {
             transaction.commit();
         } catch (SQLException e) {
-            throw judged(e, transaction.connection(), true);
+            throw classify(e, transaction.connection(), true);
         }
     }
 
-    private static HandlerFailure judged(Throwable failure, Connection connection, boolean atCommit)
+    private static HandlerFailure classify(Throwable failure, Connection connection, boolean atCommit)
             throws SQLException {
         if (Failures.causes(failure).anyMatch(Attempt::isFullDisk)) {
             throw new SQLException("The handler cannot write because the database disk is full.", DISK_FULL, failure);
         }
-        return new HandlerFailure(failure, atCommit, isOver(connection));
+        return new HandlerFailure(failure, atCommit, isDisconnected(connection));
     }
 
     private static boolean isFullDisk(Throwable cause) {
         return cause instanceof SQLException sql
                 && DISK_FULL.equals(sql.getSQLState())
-                && !Failures.words(sql).contains(TEMPORARY_FILE);
+                && !Failures.describe(sql).contains(TEMPORARY_FILE);
     }
 
-    private static boolean isOver(Connection connection) {
+    private static boolean isDisconnected(Connection connection) {
         try {
             return !connection.isValid(VALIDATION_SECONDS);
         } catch (SQLException e) {

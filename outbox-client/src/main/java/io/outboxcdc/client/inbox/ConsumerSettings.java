@@ -9,15 +9,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The settings of the Kafka clients: those of the application, and those that the promise rests on. */
+/** Combines the application's Kafka client settings with those that the inbox's guarantees require. */
 final class ConsumerSettings {
 
-    /** Set here, and refused when the application wants otherwise. */
+    /** Required values. A different value from the application is an error. */
     private static final Map<String, String> FIXED = Map.of(
             ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false",
             ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
 
-    private static final List<String> OURS =
+    private static final List<String> DESERIALIZERS =
             List.of(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG);
 
     private ConsumerSettings() {}
@@ -32,13 +32,13 @@ final class ConsumerSettings {
                 problems.add(name + " is " + given.get(name) + "; it must be " + value);
             }
         });
-        OURS.stream()
+        DESERIALIZERS.stream()
                 .filter(given::containsKey)
                 .forEach(name -> problems.add(name + " must not be set, because handlers receive bytes"));
         return problems;
     }
 
-    /** The group is the consumer and a new group begins at the oldest record, unless the application says otherwise. */
+    /** By default, the group id is the consumer's name, and a new group starts at the earliest offset. */
     static Map<String, Object> forConsumer(Map<String, Object> given, String consumer) {
         Map<String, Object> settings = new HashMap<>();
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, consumer);
@@ -49,11 +49,12 @@ final class ConsumerSettings {
     }
 
     /**
-     * All but the consumer's own settings, since login plugins and config providers define further ones, and the safest
-     * way to send. An interceptor is of the one kind or the other.
+     * The settings of the dead-letter producer, which is always idempotent and waits for all replicas. It inherits
+     * unknown settings, since login plugins and config providers define their own. It omits consumer settings and
+     * interceptors, because a consumer's interceptor does not work in a producer.
      *
-     * <p>A letter that cannot be sent holds up a worker, so that shows soon, unless the application says otherwise. What is
-     * too large the broker decides: it took the message, perhaps compressed.
+     * <p>The default timeouts are short, because a pending dead letter blocks a worker. The size limit is left to the
+     * broker, which has already accepted the original message, possibly compressed.
      */
     static Map<String, Object> forProducer(Map<String, Object> given) {
         Map<String, Object> settings = new HashMap<>(given);
@@ -62,7 +63,7 @@ final class ConsumerSettings {
                         || (ConsumerConfig.configNames().contains(name)
                                 && !ProducerConfig.configNames().contains(name)));
         settings.putIfAbsent(ProducerConfig.MAX_BLOCK_MS_CONFIG, 5_000);
-        // Kafka refuses a delivery timeout that is shorter than these two together.
+        // Kafka rejects a delivery.timeout.ms below the sum of request.timeout.ms and linger.ms.
         if (!given.containsKey(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG)
                 && !given.containsKey(ProducerConfig.LINGER_MS_CONFIG)) {
             settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 5_000);

@@ -2,7 +2,7 @@ package io.outboxcdc.client.inbox;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a consumer counts. */
+/** The running totals behind {@link InboxCounts}. Thread-safe. */
 final class Counters {
 
     final LongAdder handled = new LongAdder();
@@ -14,7 +14,7 @@ final class Counters {
     final LongAdder databaseTroubles = new LongAdder();
     final LongAdder withoutId = new LongAdder();
 
-    /** An attempt has failed, and the message has had so many. */
+    /** Counts a failed attempt. {@code attempts} is the message's total, including this one. */
     void failed(RetryPolicy retry, int attempts) {
         failures.increment();
         if (retry.parks(attempts)) {

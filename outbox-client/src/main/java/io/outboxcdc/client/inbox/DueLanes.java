@@ -11,20 +11,21 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Finds lanes of one consumer whose turn it is, and locks them. The first message of a lane stands for the lane: who has
- * locked it works on the lane. Every method works in the transaction of the caller.
+ * Finds and locks the lanes that have a message due. A lane is the queue of stored messages with one topic and key.
+ * Locking its first message locks the lane. Every method runs in the caller's transaction.
  */
 final class DueLanes {
 
-    /** Lanes are made by a hash that is never one of these (RFC 9562, version 3). */
+    /** Lane ids are version 3 UUIDs (RFC 9562), so none equals the lowest or the highest UUID. */
     static final UUID BEFORE_ALL = new UUID(0, 0);
 
     private static final UUID AFTER_ALL = new UUID(-1, -1);
 
     /**
-     * From lane to lane by the index, since behind a message that failed there may be any number of others, in which there is
-     * nothing to look for. Those are new as well, hence the look at what is first. "Less than 1" is 0 in words that keep the
-     * planner from the index on new messages, which would be read anew for each lane.
+     * Skips through the index one lane at a time, because any number of messages can be queued after a failed one.
+     * Those have no attempts either, so the query also checks that the message is the first of its lane. It writes
+     * {@code attempts < 1} instead of {@code = 0} to keep the planner from rescanning the partial index of new messages
+     * for each lane.
      */
     private static final String LOCK_NEW = """
             WITH RECURSIVE newcomer AS (
@@ -60,16 +61,16 @@ final class DueLanes {
         this.longestDelayMillis = retry.longestDelayMillis();
     }
 
-    /** Lanes whose first message was never tried: those behind one first, then from the start. */
-    List<UUID> lockNew(Connection connection, UUID after, int most) throws SQLException {
-        List<UUID> locked = new ArrayList<>(lockNew(connection, after, AFTER_ALL, most));
-        if (locked.size() < most) {
-            locked.addAll(lockNew(connection, BEFORE_ALL, after, most - locked.size()));
+    /** Locks lanes whose first message has no attempts yet, starting after the given lane and wrapping around. */
+    List<UUID> lockNew(Connection connection, UUID after, int limit) throws SQLException {
+        List<UUID> locked = new ArrayList<>(lockNew(connection, after, AFTER_ALL, limit));
+        if (locked.size() < limit) {
+            locked.addAll(lockNew(connection, BEFORE_ALL, after, limit - locked.size()));
         }
         return locked;
     }
 
-    private List<UUID> lockNew(Connection connection, UUID after, UUID upTo, int most) throws SQLException {
+    private List<UUID> lockNew(Connection connection, UUID after, UUID upTo, int limit) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(LOCK_NEW.formatted(messageTable))) {
             statement.setString(1, consumer);
             statement.setObject(2, after);
@@ -77,29 +78,30 @@ final class DueLanes {
             statement.setString(4, consumer);
             statement.setObject(5, upTo);
             statement.setString(6, consumer);
-            statement.setInt(7, most);
+            statement.setInt(7, limit);
             return lanes(statement);
         }
     }
 
     /**
-     * Lanes whose first message has failed and is due, the longest first. So is one whose time is further away than any delay:
-     * the database's clock was set back.
+     * Locks lanes whose first message is due for a retry, most overdue first. A retry time beyond the maximum delay
+     * also counts as due, because it means that the database's clock moved back.
      */
-    List<UUID> lockFailed(Connection connection, int most) throws SQLException {
-        List<UUID> locked = new ArrayList<>(lockFailed(connection, "<=", 0, most));
-        if (locked.size() < most) {
-            locked.addAll(lockFailed(connection, ">", longestDelayMillis, most - locked.size()));
+    List<UUID> lockFailed(Connection connection, int limit) throws SQLException {
+        List<UUID> locked = new ArrayList<>(lockFailed(connection, "<=", 0, limit));
+        if (locked.size() < limit) {
+            locked.addAll(lockFailed(connection, ">", longestDelayMillis, limit - locked.size()));
         }
         return locked;
     }
 
-    private List<UUID> lockFailed(Connection connection, String comparison, long millis, int most) throws SQLException {
+    private List<UUID> lockFailed(Connection connection, String comparison, long millis, int limit)
+            throws SQLException {
         try (PreparedStatement statement =
                 connection.prepareStatement(LOCK_FAILED.formatted(messageTable, comparison))) {
             statement.setString(1, consumer);
             statement.setLong(2, millis);
-            statement.setInt(3, most);
+            statement.setInt(3, limit);
             return lanes(statement);
         }
     }

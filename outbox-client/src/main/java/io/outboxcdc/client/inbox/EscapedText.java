@@ -4,14 +4,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Text in characters that every encoding has, and PostgreSQL can store: others as Java source can write them. */
+/** Converts text to ASCII without NUL, which every database encoding can store, using Java's Unicode escapes. */
 final class EscapedText {
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\u([0-9a-f]{4})");
 
     private EscapedText() {}
 
-    /** Escapes the backslash too, so that two texts never become one. */
+    /** Also escapes the backslash, so that different texts stay different. */
     static String escape(String text) {
         return text.chars()
                 .mapToObj(c -> c > 0 && c < 128 && c != '\\' ? Character.toString(c) : String.format("\\u%04x", c))

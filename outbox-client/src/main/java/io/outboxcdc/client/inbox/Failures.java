@@ -9,21 +9,21 @@ import java.sql.SQLException;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** How failures are told: in full to the table, beside the message; to the log without what may quote a payload. */
+/** Logs failures without the parts that can quote a payload. The full error is stored with the message. */
 final class Failures {
 
     private static final Logger LOG = System.getLogger("io.outboxcdc.client.inbox");
 
-    /** Causes may form a circle, of which {@code printStackTrace} takes notice and {@code getCause} does not. */
-    private static final int MOST_CAUSES = 100;
+    /** Causes can form a cycle, which {@code getCause}, unlike {@code printStackTrace}, does not detect. */
+    private static final int MAX_CAUSES = 100;
 
     private static final String UNDEFINED_TABLE = "42P01";
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private Failures() {}
 
-    /** What a failure says of itself, or its class when it fails at that too. */
-    static String words(Throwable reason) {
+    /** The exception's {@code toString()}, or its class name if that method throws. */
+    static String describe(Throwable reason) {
         try {
             return String.valueOf(reason.toString());
         } catch (RuntimeException | Error e) {
@@ -31,9 +31,9 @@ final class Failures {
         }
     }
 
-    /** A failure, its cause, the cause of that, and so on. */
+    /** The exception followed by its chain of causes. */
     static Stream<Throwable> causes(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Failures::cause).limit(MOST_CAUSES);
+        return Stream.iterate(failure, Objects::nonNull, Failures::cause).limit(MAX_CAUSES);
     }
 
     private static @Nullable Throwable cause(Throwable failure) {
@@ -57,19 +57,19 @@ final class Failures {
                 consequence);
     }
 
-    static void logTrouble(String consumer, long delayMillis, Exception trouble) {
+    static void logOutage(String consumer, long delayMillis, Exception failure) {
         LOG.log(
                 Level.WARNING,
                 "Consumer {0}: the database is unavailable; retrying in {1} ms. {2}{3}",
                 consumer,
                 Long.toString(delayMillis),
-                firstLine(trouble),
-                remedy(trouble));
+                firstLine(failure),
+                remedy(failure));
     }
 
-    /** Outside of handlers there are no other tables than the inbox's. */
-    static String remedy(Exception trouble) {
-        String state = trouble instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
+    /** Advice for an error outside a handler, where only the inbox's own tables are accessed. */
+    static String remedy(Exception failure) {
+        String state = failure instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
         return switch (state) {
             case UNDEFINED_TABLE -> " Apply sql/70_inbox.sql to this database.";
             case INSUFFICIENT_PRIVILEGE -> " GRANT inbox_consumer TO the role that the consumer logs in as.";
@@ -77,8 +77,8 @@ final class Failures {
         };
     }
 
-    static void logKafka(String consumer, String what, Exception trouble) {
-        LOG.log(Level.WARNING, "Consumer {0}: {1}. {2}", consumer, what, firstLine(trouble));
+    static void logKafka(String consumer, String what, Exception failure) {
+        LOG.log(Level.WARNING, "Consumer {0}: {1}. {2}", consumer, what, firstLine(failure));
     }
 
     static void logInterrupt(String consumer) {
@@ -86,10 +86,10 @@ final class Failures {
     }
 
     private static String firstLine(Exception e) {
-        // A batch's own message quotes the statement with its values.
+        // The message of a BatchUpdateException quotes the statement with its values.
         Exception reason = e instanceof BatchUpdateException batch && batch.getNextException() != null
                 ? batch.getNextException()
                 : e;
-        return words(reason).lines().findFirst().orElse("");
+        return describe(reason).lines().findFirst().orElse("");
     }
 }

@@ -2,31 +2,31 @@ package io.outboxcdc.client.inbox;
 
 import java.util.Objects;
 
-/** A handler threw, or what it wrote could not be committed: the message's fault, as far as one can see. */
+/** A handler threw, or its writes could not be committed. The message is the presumed cause. */
 final class HandlerFailure extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final boolean atCommit;
-    private final boolean sessionOver;
+    private final boolean disconnected;
 
-    HandlerFailure(Throwable cause, boolean atCommit, boolean sessionOver) {
-        // With words of its own, since it would ask the cause for them, which is the handler's code.
+    HandlerFailure(Throwable cause, boolean atCommit, boolean disconnected) {
+        // Without a fixed message, the constructor would call the cause's toString(), which is application code.
         super("A handler has failed.", cause);
         this.atCommit = atCommit;
-        this.sessionOver = sessionOver;
+        this.disconnected = disconnected;
     }
 
     Throwable reason() {
         return Objects.requireNonNull(getCause());
     }
 
-    /** Whether it may be the fault of any message of the transaction, not only of the one that was last handled. */
+    /** Whether the commit failed. Any message of the transaction can then be the cause, not only the last one. */
     boolean isAtCommit() {
         return atCommit;
     }
 
-    /** Whether the database's session ended with it: then it may as well be the database's fault. */
-    boolean isSessionOver() {
-        return sessionOver;
+    /** Whether the connection was lost too, in which case the cause may be a database outage. */
+    boolean isDisconnected() {
+        return disconnected;
     }
 }

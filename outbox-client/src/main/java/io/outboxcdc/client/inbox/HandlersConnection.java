@@ -13,9 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The connection as a handler sees it. A handler that commits, or closes the connection, would part the claim from the
- * effect and notice nothing; so these calls are refused, and the same said in SQL. What is hidden from the look at its first
- * words fails in the database ({@link Transaction}). Savepoints are its own affair.
+ * Wraps the connection that a handler receives. Ending the transaction or closing the connection would silently
+ * separate the claim from its effect, so those JDBC calls and SQL statements are rejected. Only a statement's first
+ * words are checked; {@link Transaction} makes the remaining cases fail in the database. Savepoints are allowed.
  */
 final class HandlersConnection {
 

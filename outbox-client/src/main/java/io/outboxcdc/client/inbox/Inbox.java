@@ -20,17 +20,17 @@ import javax.sql.DataSource;
 public final class Inbox {
 
     /**
-     * Where {@code synchronous_commit} is off, a crash of the server takes the last commits back: claim and effect would be gone,
-     * and the offset that was committed behind them would not. So a transaction with a claim is on the disk when it has ended.
+     * Turns {@code synchronous_commit} on for a transaction with a claim, if it is off. A server crash could otherwise
+     * lose the claim and its effect after their Kafka offset was committed.
      */
-    private static final String ON_DISK = """
+    private static final String DURABLE_COMMIT = """
             CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'on', true) = 'on'
                 ELSE true END""";
 
     private static final String CLAIM =
             "INSERT INTO %s (consumer, message_id) SELECT ?, ? WHERE %s ON CONFLICT DO NOTHING";
 
-    /** Sorted, so that two batches with the same messages wait for each other in one direction only. */
+    /** Inserts the ids in sorted order, so that two batches with the same messages cannot deadlock. */
     private static final String CLAIM_ALL = """
             INSERT INTO %s (consumer, message_id)
             SELECT ?, id FROM unnest(?::text[]) AS id WHERE %s ORDER BY id
@@ -81,7 +81,7 @@ public final class Inbox {
      */
     public boolean claim(Connection connection, String messageId) throws SQLException {
         requireTransaction(connection);
-        try (PreparedStatement statement = connection.prepareStatement(CLAIM.formatted(table.sql(), ON_DISK))) {
+        try (PreparedStatement statement = connection.prepareStatement(CLAIM.formatted(table.sql(), DURABLE_COMMIT))) {
             statement.setString(1, consumer);
             statement.setString(2, messageId);
             return statement.executeUpdate() == 1;
@@ -110,7 +110,7 @@ public final class Inbox {
 
     /** Its parameters are the consumer and an array of ids. */
     String claimAllSql() {
-        return CLAIM_ALL.formatted(table.sql(), ON_DISK);
+        return CLAIM_ALL.formatted(table.sql(), DURABLE_COMMIT);
     }
 
     /** Reads the result of {@link #claimAllSql}. */
@@ -119,14 +119,17 @@ public final class Inbox {
         Set<String> claimed = new HashSet<>();
         try (ResultSet row = executed.getResultSet()) {
             while (row.next()) {
-                claimed.add(asked(row.getString(1), all));
+                claimed.add(requireUnchanged(row.getString(1), all));
             }
         }
         return claimed;
     }
 
-    /** Some encodings (EUC_JP) take a character and give back another: the claim would be there, and nobody would know for what. */
-    private static String asked(String claimed, Set<String> messageIds) throws SQLException {
+    /**
+     * Some encodings, such as EUC_JP, return a different character than was stored. The claim would then match no
+     * message, and its message would be skipped as a duplicate.
+     */
+    private static String requireUnchanged(String claimed, Set<String> messageIds) throws SQLException {
         if (!messageIds.contains(claimed)) {
             throw new SQLException(
                     "The database encoding changed a message id to: " + claimed, StorableIds.UNTRANSLATABLE_CHARACTER);

@@ -36,17 +36,17 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
 
     private static final Duration POLL = Duration.ofMillis(200);
 
-    /** Slow handlers may need minutes for the messages of one poll. */
-    private static final int SECONDS_FOR_A_POLL = 5;
+    /** How long {@link #close()} lets the current poll continue. Slow handlers could need minutes to finish it. */
+    private static final int POLL_GRACE_SECONDS = 5;
 
-    private static final int SECONDS_FOR_A_HANDLER = 25;
+    private static final int HANDLER_GRACE_SECONDS = 25;
 
     private final InboxConsumerBuilder settings;
     private final Counters counters = new Counters();
-    private final AtomicBoolean begun = new AtomicBoolean();
+    private final AtomicBoolean started = new AtomicBoolean();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
-    private volatile boolean brokenOff;
+    private volatile boolean aborted;
 
     InboxConsumer(InboxConsumerBuilder settings) {
         this.settings = settings;
@@ -76,13 +76,13 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
      */
     @Override
     public void run() {
-        if (!begun.compareAndSet(false, true)) {
+        if (!started.compareAndSet(false, true)) {
             throw new IllegalStateException("A consumer can run only once. Build a new one.");
         }
         RetryPolicy retry = settings.retry;
         MessageStore store = new MessageStore(settings.inbox.consumer(), retry, settings.inbox.table());
         boolean interrupted = false;
-        try (Outlet outlet = Outlet.of(settings);
+        try (DeadLetterSink deadLetterSink = DeadLetterSink.of(settings);
                 Workers workers = Workers.start(
                         settings.workers,
                         settings.inbox.consumer(),
@@ -92,11 +92,11 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
                                 store,
                                 retry,
                                 settings.handler,
-                                outlet,
+                                deadLetterSink,
                                 counters,
-                                () -> brokenOff),
+                                () -> aborted),
                         counters);
-                // Last, so that it is closed first: others get the partitions while a handler here still works.
+                // Declared last and so closed first, which releases the partitions while a worker is still finishing.
                 KafkaConsumer<byte[], byte[]> kafka = new KafkaConsumer<>(
                         ConsumerSettings.forConsumer(settings.kafka, settings.inbox.consumer()),
                         new ByteArrayDeserializer(),
@@ -111,7 +111,7 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
                     settings.handler,
                     settings.storeFirst,
                     counters,
-                    () -> brokenOff);
+                    () -> aborted);
             tracked.subscribe(settings.topics);
             consume(new Partitions(tracked, settings.inbox.consumer()), intake, workers);
             interrupted = intake.wasInterrupted();
@@ -141,11 +141,11 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
                     workers.wake();
                 }
                 backoff.reset();
-            } catch (BrokenOffException e) {
+            } catch (ShutdownException e) {
                 return;
             } catch (SQLException | RuntimeException e) {
                 counters.databaseTroubles.increment();
-                Failures.logTrouble(settings.inbox.consumer(), backoff.begin(), e);
+                Failures.logOutage(settings.inbox.consumer(), backoff.begin(), e);
                 partitions.rewind(records);
                 continue;
             }
@@ -164,12 +164,12 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
     @Override
     public void close() {
         stopping.countDown();
-        if (!begun.get()) {
+        if (!started.get()) {
             return;
         }
         try {
-            brokenOff = !ended.await(SECONDS_FOR_A_POLL, TimeUnit.SECONDS);
-            if (!ended.await(SECONDS_FOR_A_HANDLER, TimeUnit.SECONDS)) {
+            aborted = !ended.await(POLL_GRACE_SECONDS, TimeUnit.SECONDS);
+            if (!ended.await(HANDLER_GRACE_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException("Consumer " + settings.inbox.consumer()
                         + " is still in a handler after 30 s. It stops when the handler returns.");
             }

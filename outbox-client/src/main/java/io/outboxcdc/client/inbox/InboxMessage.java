@@ -18,7 +18,7 @@ import java.util.UUID;
  * @param value null for a tombstone
  * @param headers in record order; a name can occur more than once
  */
-@SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+@SuppressWarnings("ArrayRecordComponent") // The arrays are never compared.
 public record InboxMessage(
         String id,
         String topic,
@@ -34,7 +34,7 @@ public record InboxMessage(
      *
      * @param value null where the producer wrote null
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+    @SuppressWarnings("ArrayRecordComponent") // The arrays are never compared.
     public record Header(String name, byte @Nullable [] value) {}
 
     public InboxMessage {
@@ -74,8 +74,8 @@ public record InboxMessage(
     }
 
     /**
-     * What keeps its order: topic and key. Without a key there is no order to keep, so such a message is on its own. Two
-     * keys of one hash would share a lane: slower, not wrong.
+     * The id of the queue within which this message keeps its order: a hash of topic and key. A message without a key
+     * has a lane of its own. A hash collision only makes two keys wait for each other.
      */
     UUID lane() {
         byte[] name = topic.getBytes(StandardCharsets.UTF_8);

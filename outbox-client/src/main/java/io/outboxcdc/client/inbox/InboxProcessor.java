@@ -14,8 +14,8 @@ import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 
 /**
- * Works on the messages that wait in {@code inbox_message}: those of a lane by rising seq, those of several lanes together
- * in one transaction. A lane is worked on by one processor at a time, in whatever process. Thread-safe.
+ * Handles the messages stored in {@code inbox_message}, each key's queue (lane) in {@code seq} order. One transaction
+ * can cover several lanes, and a lane has one processor at a time across all instances. Thread-safe.
  */
 final class InboxProcessor {
 
@@ -24,14 +24,14 @@ final class InboxProcessor {
     private final MessageStore store;
     private final RetryPolicy retry;
     private final MessageHandler handler;
-    private final BooleanSupplier isBrokenOff;
-    private final Outlet outlet;
+    private final BooleanSupplier isAborted;
+    private final DeadLetterSink deadLetterSink;
     private final Counters counters;
     private final LaneScheduler newLanes;
     private final LaneScheduler failedLanes;
 
-    /** Those during which the database went away. */
-    private final Queue<Search> searches = new ConcurrentLinkedQueue<>();
+    /** Searches for a failing message that a database outage interrupted. */
+    private final Queue<FailureSearch> searches = new ConcurrentLinkedQueue<>();
 
     InboxProcessor(
             DataSource dataSource,
@@ -39,20 +39,20 @@ final class InboxProcessor {
             MessageStore store,
             RetryPolicy retry,
             MessageHandler handler,
-            Outlet outlet,
+            DeadLetterSink deadLetterSink,
             Counters counters,
-            BooleanSupplier isBrokenOff) {
+            BooleanSupplier isAborted) {
         this.dataSource = dataSource;
         this.consumer = consumer;
         this.store = store;
         this.retry = retry;
         this.handler = handler;
-        this.isBrokenOff = isBrokenOff;
-        this.outlet = outlet;
+        this.isAborted = isAborted;
+        this.deadLetterSink = deadLetterSink;
         this.counters = counters;
         DueLanes due = new DueLanes(consumer, retry, store.table());
         this.newLanes = new LaneScheduler(due::lockNew);
-        this.failedLanes = new LaneScheduler((connection, after, most) -> due.lockFailed(connection, most));
+        this.failedLanes = new LaneScheduler((connection, after, limit) -> due.lockFailed(connection, limit));
     }
 
     /** For handlers with transaction-scoped state, such as a JPA persistence context. Call it before the first round. */
@@ -62,39 +62,40 @@ final class InboxProcessor {
     }
 
     /**
-     * Works on what is due. Lanes that have failed have turns apart, else a few whose handlers fail slowly would take the time of
-     * all others.
+     * Handles one batch of new messages and one of retries. The batches are separate, so that a few slowly failing
+     * handlers cannot starve the other keys.
      *
-     * @return whether there was anything
-     * @throws SQLException when the database does not serve
+     * @return whether any message was due
+     * @throws SQLException if the database is unavailable
      */
     boolean round() throws SQLException {
-        Search cutShort = searches.poll();
-        if (cutShort != null) {
-            return end(cutShort);
+        FailureSearch suspended = searches.poll();
+        if (suspended != null) {
+            return runBatch(suspended);
         }
-        boolean worked = end(new Search(newLanes));
-        return end(new Search(failedLanes)) || worked;
+        boolean worked = runBatch(new FailureSearch(newLanes));
+        return runBatch(new FailureSearch(failedLanes)) || worked;
     }
 
     /**
-     * When a handler throws, all is rolled back; then what came before that message is done. It is blamed when nothing else can
-     * be. The database may go away with it: begun anew each time, the search would never come to its end.
+     * Runs a batch. After a handler failure, it rolls back and retries a shorter batch, until that succeeds or one
+     * message is identified as the cause. An outage suspends the search instead of restarting it, because the message
+     * itself may cause the outage each time.
      */
-    private boolean end(Search search) throws SQLException {
+    private boolean runBatch(FailureSearch search) throws SQLException {
         try {
-            while (search.blamed() == null) {
+            while (search.culprit() == null) {
                 List<StoredMessage> tried = new ArrayList<>();
                 try {
-                    return workTogether(search, tried) || search.isNarrowed();
+                    return handleBatch(search, tried) || search.isNarrowed();
                 } catch (HandlerFailure failure) {
                     search.narrow(tried, failure);
-                    if (failure.isSessionOver()) {
+                    if (failure.isDisconnected()) {
                         counters.databaseTroubles.increment();
                     }
                 }
             }
-            noteBlamed(search.blamed());
+            recordCulprit(search.culprit());
             return true;
         } catch (SQLException e) {
             if (search.isNarrowed()) {
@@ -104,14 +105,14 @@ final class InboxProcessor {
         }
     }
 
-    private void noteBlamed(Search.Blamed blamed) throws SQLException {
+    private void recordCulprit(FailureSearch.Culprit culprit) throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource)) {
-            note(transaction.connection(), blamed.message(), blamed.reason());
+            recordFailure(transaction.connection(), culprit.message(), culprit.reason());
             transaction.commit();
         }
     }
 
-    private void note(Connection connection, StoredMessage stored, Throwable reason) throws SQLException {
+    private void recordFailure(Connection connection, StoredMessage stored, Throwable reason) throws SQLException {
         int attempts = stored.attempts() + 1;
         if (store.fail(connection, stored, reason)) {
             RetryPolicy policy = retry.forFailure(reason);
@@ -120,32 +121,32 @@ final class InboxProcessor {
         }
     }
 
-    /** @param tried is given the messages in the order in which they are worked on */
-    private boolean workTogether(Search search, List<StoredMessage> tried) throws SQLException, HandlerFailure {
+    /** @param tried receives each message before it is passed to the handler */
+    private boolean handleBatch(FailureSearch search, List<StoredMessage> tried) throws SQLException, HandlerFailure {
         LaneScheduler lanes = search.lanes();
-        LaneScheduler.Turn turn = search.turn();
-        Attempt attempt = new Attempt(handler, isBrokenOff);
+        LaneScheduler.BatchBounds bounds = search.bounds();
+        Attempt attempt = new Attempt(handler, isAborted);
         try (Transaction transaction = Transaction.begin(dataSource)) {
             Connection connection = transaction.connection();
-            List<UUID> locked = lanes.lock(connection, turn);
+            List<UUID> locked = lanes.lock(connection, bounds);
             List<StoredMessage> messages = locked.isEmpty()
                     ? List.of()
                     : withoutBlocked(
-                            store.first(connection, locked, Math.max(1, turn.most() / locked.size()), search.end()));
+                            store.first(connection, locked, Math.max(1, bounds.limit() / locked.size()), search.end()));
             if (messages.isEmpty()) {
                 transaction.rollBack();
                 return false;
             }
-            List<StoredMessage> letters = messages.stream()
-                    .filter(stored -> retry.gives(stored.attempts()))
+            List<StoredMessage> deadLetters = messages.stream()
+                    .filter(stored -> retry.sendsDeadLetter(stored.attempts()))
                     .toList();
-            if (!letters.isEmpty()) {
-                giveUp(transaction, letters);
+            if (!deadLetters.isEmpty()) {
+                sendDeadLetters(transaction, deadLetters);
                 return true;
             }
             store.remove(connection, messages.stream().map(StoredMessage::seq).toList());
             Connection handlersView = transaction.forHandlers();
-            // Last, so that whatever fails from here on is a handler's doing.
+            // Handlers run last, so that any later failure can be attributed to them.
             long begin = System.nanoTime();
             for (StoredMessage stored : messages) {
                 tried.add(stored);
@@ -159,7 +160,7 @@ final class InboxProcessor {
         return true;
     }
 
-    /** A message that is not due holds back those behind it. */
+    /** Omits messages that are not due, and all later messages of their lanes. */
     private static List<StoredMessage> withoutBlocked(List<StoredMessage> read) {
         Set<UUID> blocked = new HashSet<>();
         List<StoredMessage> free = new ArrayList<>(read.size());
@@ -174,24 +175,26 @@ final class InboxProcessor {
         return free;
     }
 
-    /** In a transaction without handlers: one that failed, be it at the commit, would have the letters sent again. */
-    private void giveUp(Transaction transaction, List<StoredMessage> letters) throws SQLException {
-        List<Future<?>> sendings = new ArrayList<>();
-        for (StoredMessage letter : letters) {
-            Future<?> sending = outlet.send(letter.message(), letter.attempts());
-            sendings.add(sending);
-            if (sending.isDone()) {
-                // Most likely refused, after a while; the next one would hold up the others as long.
+    /**
+     * Runs in a transaction without handlers, because their failure, even at commit, would duplicate the dead letters.
+     */
+    private void sendDeadLetters(Transaction transaction, List<StoredMessage> deadLetters) throws SQLException {
+        List<Future<?>> results = new ArrayList<>();
+        for (StoredMessage letter : deadLetters) {
+            Future<?> result = deadLetterSink.send(letter.message(), letter.attempts());
+            results.add(result);
+            if (result.isDone()) {
+                // The send probably blocked and then failed. Each further one would block the worker just as long.
                 break;
             }
         }
         List<Long> sent = new ArrayList<>();
-        for (int i = 0; i < sendings.size(); i++) {
+        for (int i = 0; i < results.size(); i++) {
             try {
-                sendings.get(i).get();
-                sent.add(letters.get(i).seq());
+                results.get(i).get();
+                sent.add(deadLetters.get(i).seq());
             } catch (Exception e) {
-                note(transaction.connection(), letters.get(i), e);
+                recordFailure(transaction.connection(), deadLetters.get(i), e);
             }
         }
         store.remove(transaction.connection(), sent);

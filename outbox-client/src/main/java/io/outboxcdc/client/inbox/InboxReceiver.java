@@ -35,7 +35,7 @@ public final class InboxReceiver {
         this.intakes = claims -> new Intake(dataSource, inbox, claims, store, handler, false, counters, () -> false);
         this.withoutOffsets = receiver(Claims.withoutOffsets(inbox));
         this.processor = new InboxProcessor(
-                dataSource, inbox.consumer(), store, retry, handler, Outlet.NONE, counters, () -> false);
+                dataSource, inbox.consumer(), store, retry, handler, DeadLetterSink.NONE, counters, () -> false);
         processor.limitToOneMessagePerTransaction();
     }
 

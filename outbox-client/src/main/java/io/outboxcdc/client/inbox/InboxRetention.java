@@ -21,13 +21,13 @@ public final class InboxRetention {
 
     private static final int BATCH = 5_000;
 
-    private static final String FORGET = """
+    private static final String DELETE_EXPIRED = """
             DELETE FROM %1$s WHERE ctid = ANY (ARRAY(
                 SELECT ctid FROM %1$s
                 WHERE consumer = ? AND claimed_at < now() - ? * interval '1 millisecond'
                 ORDER BY claimed_at LIMIT ? FOR UPDATE SKIP LOCKED))""";
 
-    private static final String FORGET_ONE = "DELETE FROM %1$s WHERE consumer = ? AND message_id = ?";
+    private static final String DELETE_ONE = "DELETE FROM %1$s WHERE consumer = ? AND message_id = ?";
 
     private final DataSource dataSource;
     private final String consumer;
@@ -67,7 +67,7 @@ public final class InboxRetention {
     public boolean forget(String messageId) throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource);
                 PreparedStatement statement =
-                        transaction.connection().prepareStatement(FORGET_ONE.formatted(table.sql()))) {
+                        transaction.connection().prepareStatement(DELETE_ONE.formatted(table.sql()))) {
             statement.setString(1, consumer);
             statement.setString(2, messageId);
             boolean forgotten = statement.executeUpdate() > 0;
@@ -88,7 +88,7 @@ public final class InboxRetention {
         do {
             try (Transaction transaction = Transaction.begin(dataSource);
                     PreparedStatement statement =
-                            transaction.connection().prepareStatement(FORGET.formatted(table.sql()))) {
+                            transaction.connection().prepareStatement(DELETE_EXPIRED.formatted(table.sql()))) {
                 statement.setString(1, consumer);
                 statement.setLong(2, window.toMillis());
                 statement.setInt(3, BATCH);

@@ -13,11 +13,11 @@ import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 
 /**
- * Takes in what one poll brought: one claim for all of it, the effects, one commit. When a handler throws, all is rolled
- * back and each message taken by itself, so that only the bad one, and what comes behind it in its lane, has to wait.
+ * Claims and handles the messages of one poll in one transaction. If a handler throws, it rolls back and uses one
+ * transaction per message, so that only the failing message and later ones with its key are stored for a retry.
  *
- * <p>Claim before look: a message that another consumer of the group is still storing is waited for by the claim, so the
- * look at the lanes, a later statement, sees it.
+ * <p>It claims before it checks which keys have stored messages. The claim waits for any other group member that is
+ * still storing the same message, so the check then sees that message.
  */
 final class Intake {
 
@@ -29,16 +29,19 @@ final class Intake {
     private final boolean storeFirst;
     private final Counters counters;
 
-    /** Of a poll whose messages have not all been taken alone since: the database may have gone away with one of them. */
-    private @Nullable HandlerFailure oneOfMany;
+    /** The failure of a batch that is still being retried message by message. It is kept across a database outage. */
+    private @Nullable HandlerFailure batchFailure;
 
-    private @Nullable Unnoted unnoted;
+    private @Nullable UnstoredFailure unstored;
 
     /** The id of the message during which {@link #takeOne} last lost its connection. */
     private @Nullable String disconnected;
 
-    /** The failure of a message with which the database went away: run again, it could bring the server down each time. */
-    private record Unnoted(String messageId, HandlerFailure failure) {
+    /**
+     * A handler failure that an outage kept from being stored. The handler is not rerun, since it may have caused the
+     * outage.
+     */
+    private record UnstoredFailure(String messageId, HandlerFailure failure) {
 
         boolean isOf(InboxMessage message) {
             return message.id().equals(messageId);
@@ -53,23 +56,23 @@ final class Intake {
             MessageHandler handler,
             boolean storeFirst,
             Counters counters,
-            BooleanSupplier isBrokenOff) {
+            BooleanSupplier isAborted) {
         this.dataSource = dataSource;
         this.inbox = inbox;
         this.claims = claims;
         this.store = store;
-        this.attempt = new Attempt(handler, isBrokenOff);
+        this.attempt = new Attempt(handler, isAborted);
         this.storeFirst = storeFirst;
         this.counters = counters;
     }
 
     /**
-     * Takes responsibility for messages: afterwards each is handled, stored or known for a repeat, and that is committed. When a
-     * handler was interrupted, only for those up to that one.
+     * Handles each message, stores it, or skips it as a duplicate, and commits. Stops after a message whose handler was
+     * interrupted.
      *
-     * @return whether some were stored
-     * @throws SQLException when the database does not serve; then do it again, with the same messages
-     * @throws BrokenOffException when it was broken off; then some are not taken
+     * @return whether any message was stored
+     * @throws SQLException if the database is unavailable; call again with the same messages
+     * @throws ShutdownException if the consumer is shutting down; some messages remain unclaimed
      */
     boolean take(List<InboxMessage> messages) throws SQLException {
         try {
@@ -96,12 +99,12 @@ final class Intake {
 
     /** The first lost connection counts as an outage. The second counts as an attempt, since the message may cause it. */
     private void takeReconnecting(InboxMessage message) throws SQLException {
-        if (!message.id().equals(disconnected) && (unnoted == null || !unnoted.isOf(message))) {
+        if (!message.id().equals(disconnected) && (unstored == null || !unstored.isOf(message))) {
             try {
-                takeTogether(List.of(message));
+                takeBatch(List.of(message));
                 return;
             } catch (HandlerFailure failure) {
-                if (!failure.isSessionOver() || wasInterrupted()) {
+                if (!failure.isDisconnected() || wasInterrupted()) {
                     storeFailed(message, failure);
                     return;
                 }
@@ -113,21 +116,23 @@ final class Intake {
     }
 
     private boolean takeStorable(List<InboxMessage> messages) throws SQLException {
-        if (oneOfMany != null) {
-            return takeOneByOne(messages, oneOfMany);
+        if (batchFailure != null) {
+            return takeOneByOne(messages, batchFailure);
         }
         try {
-            return takeTogether(messages);
-        } catch (HandlerFailure oneOfThem) {
-            oneOfMany = oneOfThem;
-            if (oneOfThem.isSessionOver()) {
+            return takeBatch(messages);
+        } catch (HandlerFailure failure) {
+            batchFailure = failure;
+            if (failure.isDisconnected()) {
                 counters.databaseTroubles.increment();
             }
-            return takeOneByOne(messages, oneOfThem);
+            return takeOneByOne(messages, failure);
         }
     }
 
-    /** Up to the message whose handler was interrupted, if one was: run again, it could hang again, and nobody would interrupt it. */
+    /**
+     * Stops at a message whose handler was interrupted, and stores it. A rerun could hang with no further interrupt.
+     */
     private boolean takeOneByOne(List<InboxMessage> messages, HandlerFailure failure) throws SQLException {
         InboxMessage interrupted = attempt.interrupted();
         boolean stored = false;
@@ -141,26 +146,25 @@ final class Intake {
                 return stored;
             }
         }
-        oneOfMany = null;
+        batchFailure = null;
         return stored;
     }
 
     /**
-     * Whether a handler was interrupted, and with it perhaps this thread, by somebody who wants it to end. Then the last messages
-     * may not have been taken.
+     * Whether a handler was interrupted, which may be a request to stop this thread. Later messages may be unclaimed.
      */
     boolean wasInterrupted() {
         return attempt.interrupted() != null;
     }
 
     private boolean takeAlone(InboxMessage message) throws SQLException {
-        Unnoted before = unnoted;
+        UnstoredFailure before = unstored;
         if (before != null && before.isOf(message)) {
             storeFailed(message, before.failure());
             return true;
         }
         try {
-            return takeTogether(List.of(message));
+            return takeBatch(List.of(message));
         } catch (HandlerFailure failure) {
             storeFailed(message, failure);
             return true;
@@ -168,7 +172,7 @@ final class Intake {
     }
 
     private void storeFailed(InboxMessage message, HandlerFailure failure) throws SQLException {
-        unnoted = new Unnoted(message.id(), failure);
+        unstored = new UnstoredFailure(message.id(), failure);
         boolean claimed;
         try (Transaction transaction = Transaction.begin(dataSource)) {
             claimed = !claim(transaction.connection(), List.of(message)).isEmpty();
@@ -178,7 +182,7 @@ final class Intake {
             transaction.commit();
         }
         claims.committed(List.of(message));
-        unnoted = null;
+        unstored = null;
         if (!claimed) {
             // The commit succeeded after all, or another consumer took the message.
             counters.repeats.increment();
@@ -190,7 +194,7 @@ final class Intake {
         Failures.log(inbox.consumer(), message, 1, failure.reason(), policy.consequence(1));
     }
 
-    private boolean takeTogether(List<InboxMessage> messages) throws SQLException, HandlerFailure {
+    private boolean takeBatch(List<InboxMessage> messages) throws SQLException, HandlerFailure {
         List<InboxMessage> toStore = new ArrayList<>();
         int handled;
         int fresh;
@@ -208,7 +212,7 @@ final class Intake {
             if (!toStore.isEmpty()) {
                 store.store(connection, toStore);
             }
-            // Last, so that whatever fails from here on is a handler's doing.
+            // Handlers run last, so that any later failure can be attributed to them.
             if (toHandle.isEmpty()) {
                 transaction.commit();
             } else {
@@ -229,7 +233,7 @@ final class Intake {
 
     private List<InboxMessage> claim(Connection connection, List<InboxMessage> messages) throws SQLException {
         Set<String> claimed = claims.claim(connection, messages);
-        // Removing lets the first of two messages with one id through, and only that.
+        // Removing the id keeps only the first of several messages that share it.
         return messages.stream().filter(message -> claimed.remove(message.id())).toList();
     }
 }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.Future;
 
 /**
- * Sends dead letters: the record as it was, and headers that say why and from where. A crash after the broker has it and
- * before the database forgets it sends it again, under the same id.
+ * Sends dead letters: the original record, plus headers with the reason and its source. A crash between the send and
+ * the deletion of the stored message causes a duplicate with the same id.
  */
 final class KafkaDeadLetters implements AutoCloseable {
 

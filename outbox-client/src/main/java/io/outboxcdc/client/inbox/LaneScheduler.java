@@ -7,32 +7,34 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Schedules lanes round-robin, and sizes each batch by the duration of the previous one. Thread-safe. */
+/**
+ * Schedules lanes (per-key queues) round-robin, and sizes each batch by the duration of the previous one. Thread-safe.
+ */
 final class LaneScheduler {
 
-    private static final int MOST_LANES = 100;
-    private static final int MOST_MESSAGES = 500;
+    private static final int MAX_LANES = 100;
+    private static final int MAX_MESSAGES = 500;
 
-    /** How long the handlers of one transaction may take together; a single one takes what it takes. */
-    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** The target duration of one batch's handlers. A single handler can exceed it. */
+    private static final long TARGET_BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** With very many keys that wait for their next attempt, a look for new ones takes seconds. */
-    private static final long LONG_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** A query for due lanes counts as slow above this. It can take seconds when very many keys await a retry. */
+    private static final long SLOW_QUERY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final int PAUSE_FOR_EACH_LONG_LOOK = 4;
+    private static final int SLOW_QUERY_PAUSE_FACTOR = 4;
 
     private final Lanes lanes;
     private final LongSupplier nanoTime;
 
-    /** Few while handlers are slow: so they leave lanes to the other workers. */
-    private volatile int fitting = 1;
+    /** Small while handlers are slow, which leaves lanes for the other workers. */
+    private volatile int batchSize = 1;
 
-    private volatile int maxMessages = MOST_MESSAGES;
+    private volatile int maxMessages = MAX_MESSAGES;
 
     private volatile UUID lastLane = DueLanes.BEFORE_ALL;
 
-    /** When the next look may begin, so that long ones that find nothing leave most of the time to other lanes. */
-    private volatile long nextLook;
+    /** The earliest time of the next query. Pausing after a slow, empty one leaves time for other work. */
+    private volatile long nextQuery;
 
     LaneScheduler(Lanes lanes) {
         this(lanes, System::nanoTime);
@@ -41,48 +43,48 @@ final class LaneScheduler {
     LaneScheduler(Lanes lanes, LongSupplier nanoTime) {
         this.lanes = lanes;
         this.nanoTime = nanoTime;
-        this.nextLook = nanoTime.getAsLong();
+        this.nextQuery = nanoTime.getAsLong();
     }
 
     /** Locks lanes that are due. */
     @FunctionalInterface
     interface Lanes {
-        List<UUID> lock(Connection connection, UUID after, int most) throws SQLException;
+        List<UUID> lock(Connection connection, UUID after, int limit) throws SQLException;
     }
 
     /**
-     * What one turn may take.
+     * The bounds of one batch.
      *
-     * @param after the lane behind which it begins
-     * @param most how many messages
+     * @param after the lane after which it starts
+     * @param limit the maximum number of messages
      */
-    record Turn(UUID after, int most) {}
+    record BatchBounds(UUID after, int limit) {}
 
     void limitTo(int messages) {
         maxMessages = messages;
     }
 
-    Turn next() {
-        return new Turn(lastLane, fitting);
+    BatchBounds next() {
+        return new BatchBounds(lastLane, batchSize);
     }
 
-    List<UUID> lock(Connection connection, Turn turn) throws SQLException {
+    List<UUID> lock(Connection connection, BatchBounds bounds) throws SQLException {
         long begin = nanoTime.getAsLong();
-        if (nextLook - begin > 0) {
+        if (nextQuery - begin > 0) {
             return List.of();
         }
-        List<UUID> locked = lanes.lock(connection, turn.after(), Math.min(MOST_LANES, turn.most()));
+        List<UUID> locked = lanes.lock(connection, bounds.after(), Math.min(MAX_LANES, bounds.limit()));
         long end = nanoTime.getAsLong();
-        if (locked.isEmpty() && end - begin > LONG_LOOK_NANOS) {
-            nextLook = end + PAUSE_FOR_EACH_LONG_LOOK * (end - begin);
+        if (locked.isEmpty() && end - begin > SLOW_QUERY_NANOS) {
+            nextQuery = end + SLOW_QUERY_PAUSE_FACTOR * (end - begin);
         }
         return locked;
     }
 
-    /** Says how a turn went, so that the next one fits and begins behind its last lane. */
+    /** Records a finished batch, which determines the size and the first lane of the next one. */
     void ended(UUID lane, int messages, long nanos) {
         long each = Math.max(1, nanos / messages);
-        fitting = (int) Math.max(1, Math.min(maxMessages, TURN_NANOS / each));
+        batchSize = (int) Math.max(1, Math.min(maxMessages, TARGET_BATCH_NANOS / each));
         lastLane = lane;
     }
 }

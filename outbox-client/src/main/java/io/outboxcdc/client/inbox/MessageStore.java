@@ -16,16 +16,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/** The table {@code public.inbox_message}, for one consumer. Every method works in the transaction of the caller. */
+/**
+ * The table {@code inbox_message} for one consumer, with one queue (lane) per topic and key. Every method runs in the
+ * caller's transaction.
+ */
 final class MessageStore {
 
-    /** What one transaction reads of values, so that many large ones do not fill the memory; one is read in any case. */
-    private static final long MOST_BYTES = 16_000_000;
+    /** Bounds the memory for the values that one transaction reads. The first message is read whatever its size. */
+    private static final long MAX_BYTES = 16_000_000;
 
-    /** PostgreSQL's time ends in this year. A producer that writes nanoseconds for milliseconds is beyond it. */
+    /** PostgreSQL's last supported year. A producer that writes nanoseconds instead of milliseconds exceeds it. */
     private static final Instant LAST_TIME = Instant.parse("+294276-01-01T00:00:00Z");
 
-    /** It begins in 4714 BC; not every client that produces refuses a negative time. */
+    /** PostgreSQL's timestamps start in 4714 BC, and some Kafka producers allow negative timestamps. */
     private static final Instant FIRST_TIME = Instant.parse("-4000-01-01T00:00:00Z");
 
     private static final String HELD_LANES = """
@@ -40,8 +43,9 @@ final class MessageStore {
             ON CONFLICT DO NOTHING""";
 
     /**
-     * The first messages of some lanes. A lane is given as a range of one, so that the index on lanes is the only one in
-     * whose order they come; that on seq would be read through all other lanes. What is due is as {@link DueLanes} has it.
+     * Reads the first messages of the given lanes. {@code BETWEEN} instead of equality makes the lane index the only
+     * one that provides the order; the index on {@code seq} would scan all other lanes. "Due" is defined as in {@link
+     * DueLanes}.
      */
     private static final String READ = """
             SELECT * FROM (
@@ -74,7 +78,7 @@ final class MessageStore {
         this.retry = retry;
     }
 
-    /** Which of these lanes have messages that wait. */
+    /** Returns those of the given lanes that have stored messages. */
     Set<UUID> heldLanes(Connection connection, Collection<UUID> lanes) throws SQLException {
         Set<UUID> held = new HashSet<>();
         try (PreparedStatement statement = connection.prepareStatement(HELD_LANES.formatted(messageTable))) {
@@ -89,7 +93,7 @@ final class MessageStore {
         return held;
     }
 
-    /** Puts messages at the ends of their lanes. One that is there already stays where it is. */
+    /** Appends messages to their lanes. A message that is already stored keeps its position. */
     void store(Connection connection, List<InboxMessage> messages) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(STORE.formatted(messageTable))) {
             for (InboxMessage message : messages) {
@@ -100,11 +104,11 @@ final class MessageStore {
         }
     }
 
-    /** Puts a message whose first attempt has failed at the end of its lane, which is empty. */
+    /** Stores a message whose first attempt failed. It becomes the first of its lane. */
     void storeFailed(Connection connection, InboxMessage message, Throwable reason) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(STORE.formatted(messageTable))) {
             bind(statement, message, 1, state(1, reason));
-            executeWith(StackTraces.full(reason), 14, statement);
+            executeWithError(StackTraces.full(reason), 14, statement);
         }
     }
 
@@ -135,16 +139,16 @@ final class MessageStore {
         return time.isAfter(LAST_TIME) ? LAST_TIME : time;
     }
 
-    /** The first messages of lanes, by rising seq up to an end; fewer when they are large. */
-    List<StoredMessage> first(Connection connection, List<UUID> lanes, int ofEach, long end) throws SQLException {
+    /** Reads the first messages of each lane with a {@code seq} below {@code end}, in order, up to the byte limit. */
+    List<StoredMessage> first(Connection connection, List<UUID> lanes, int perLane, long end) throws SQLException {
         List<StoredMessage> messages = new ArrayList<>();
         try (PreparedStatement statement = connection.prepareStatement(READ.formatted(messageTable))) {
             statement.setArray(1, connection.createArrayOf("uuid", lanes.toArray()));
             statement.setLong(2, retry.longestDelayMillis());
             statement.setString(3, consumer);
             statement.setLong(4, end);
-            statement.setInt(5, ofEach);
-            statement.setLong(6, MOST_BYTES);
+            statement.setInt(5, perLane);
+            statement.setLong(6, MAX_BYTES);
             try (ResultSet row = statement.executeQuery()) {
                 while (row.next()) {
                     messages.add(new StoredMessage(
@@ -178,7 +182,7 @@ final class MessageStore {
         }
     }
 
-    /** Notes a failed attempt at a message; returns false if it is gone. */
+    /** Records a failed attempt. Returns false if the message is no longer stored. */
     boolean fail(Connection connection, StoredMessage stored, Throwable reason) throws SQLException {
         int attempts = stored.attempts() + 1;
         try (PreparedStatement statement = connection.prepareStatement(FAIL.formatted(messageTable))) {
@@ -186,7 +190,7 @@ final class MessageStore {
             statement.setInt(2, attempts);
             statement.setLong(4, retry.delayMillis(attempts));
             statement.setLong(5, stored.seq());
-            return executeWith(StackTraces.full(reason), 3, statement) > 0;
+            return executeWithError(StackTraces.full(reason), 3, statement) > 0;
         }
     }
 
@@ -198,19 +202,23 @@ final class MessageStore {
         return retry;
     }
 
-    /** Whatever a handler says of its failure must not keep that from being noted: then the message would come for ever. */
-    private static int executeWith(String error, int place, PreparedStatement statement) throws SQLException {
+    /**
+     * Escapes an error text that the database encoding cannot store. If the failure could not be recorded, the message
+     * would be redelivered forever.
+     */
+    private static int executeWithError(String error, int parameterIndex, PreparedStatement statement)
+            throws SQLException {
         Connection connection = statement.getConnection();
         Savepoint before = connection.setSavepoint();
         try {
-            statement.setString(place, error);
+            statement.setString(parameterIndex, error);
             return statement.executeUpdate();
         } catch (SQLException e) {
             if (!StorableIds.isUntranslatable(e)) {
                 throw e;
             }
             connection.rollback(before);
-            statement.setString(place, EscapedText.escape(error));
+            statement.setString(parameterIndex, EscapedText.escape(error));
             return statement.executeUpdate();
         }
     }

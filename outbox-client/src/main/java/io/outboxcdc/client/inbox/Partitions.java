@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * The partitions that a consumer has been given. All is done on one thread, and partitions are handed over within a poll
- * only: at that time everything that was polled is committed in the database.
+ * Polls, rewinds and commits a consumer's partitions on one thread. Rebalances happen only inside a poll, when all
+ * records polled earlier are committed in the database.
  */
 final class Partitions {
 
@@ -24,7 +24,7 @@ final class Partitions {
         this.consumer = consumer;
     }
 
-    /** While waiting it reads nothing, and stays a member of the group by asking. */
+    /** If {@code waiting}, pauses all partitions but still polls, which keeps the consumer in its group. */
     ConsumerRecords<byte[], byte[]> poll(Duration timeout, boolean waiting) {
         if (waiting) {
             each(kafka.assignment(), one -> kafka.pause(Set.of(one)));
@@ -41,7 +41,9 @@ final class Partitions {
         }
     }
 
-    /** One by one: in Kafka's newer group protocol a partition can be taken away between the question and the request. */
+    /**
+     * Applies a request to each partition separately, because Kafka's newer group protocol can revoke one at any time.
+     */
     private void each(Set<TopicPartition> partitions, java.util.function.Consumer<TopicPartition> request) {
         for (TopicPartition partition : Set.copyOf(partitions)) {
             try {
@@ -53,8 +55,8 @@ final class Partitions {
     }
 
     /**
-     * The next poll brings these records again, if this is still their consumer. Who has not polled for long has lost its
-     * partitions, in Kafka's newer group protocol at once: they begin at what was committed, wherever they are now.
+     * Seeks back, so that the next poll returns these records again. A consumer that has not polled for too long loses
+     * its partitions, at once in Kafka's newer group protocol. Their new owner starts at the committed offsets.
      */
     void rewind(ConsumerRecords<byte[], byte[]> records) {
         each(
@@ -63,8 +65,8 @@ final class Partitions {
     }
 
     /**
-     * Commits the offsets behind these records. It may fail when the partitions have gone to another consumer, or Kafka is
-     * away: then they are delivered again, and known for repeats.
+     * Commits the offsets after these records. If a rebalance or a Kafka outage prevents that, the records are
+     * redelivered and skipped as duplicates.
      */
     void commit(ConsumerRecords<byte[], byte[]> records) {
         try {

@@ -12,7 +12,7 @@ final class ReconnectTimer {
     private int failures;
     private long until;
 
-    /** Begins to wait, longer than the last time, and returns for how many milliseconds. */
+    /** Starts the next backoff period, and returns its length in milliseconds. */
     long begin() {
         long delay = BACKOFF.delayMillis(++failures);
         until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);

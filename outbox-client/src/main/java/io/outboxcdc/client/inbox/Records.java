@@ -11,13 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes messages of Kafka's records. */
+/** Converts Kafka records to inbox messages. */
 final class Records {
 
     private static final String ID = "id";
 
-    /** An index entry of PostgreSQL holds 2,704 bytes, and the consumer's name is in it too. */
-    private static final int LONGEST_ID = 1_000;
+    /** A PostgreSQL index entry is limited to 2,704 bytes, and also contains the consumer's name. */
+    private static final int MAX_ID_BYTES = 1_000;
 
     private final Counters counters;
 
@@ -48,8 +48,8 @@ final class Records {
     }
 
     /**
-     * Without an id the place in the topic serves: a record that is delivered again is then known again, one that was sent
-     * again is not. The time is part of it, since a topic that was made anew counts its offsets from 0.
+     * Without a usable {@code id} header, the id consists of topic, partition, offset and timestamp. That detects a
+     * redelivery, but not a republished record. The timestamp is needed because a recreated topic restarts at offset 0.
      */
     private String id(ConsumerRecord<byte[], byte[]> record) {
         return Optional.ofNullable(record.headers().lastHeader(ID))
@@ -62,7 +62,7 @@ final class Records {
     }
 
     private static Optional<String> usable(byte[] value) {
-        if (value.length > LONGEST_ID) {
+        if (value.length > MAX_ID_BYTES) {
             return Optional.empty();
         }
         try {

@@ -60,23 +60,23 @@ public record RetryPolicy(
         return Failures.causes(reason).anyMatch(ParkMessageException.class::isInstance) ? parkAfter(1) : this;
     }
 
-    private boolean isOver(int attempts) {
+    private boolean isExhausted(int attempts) {
         return maxAttempts.isPresent() && attempts >= maxAttempts.getAsInt();
     }
 
     /** Whether a message goes to the dead-letter topic in place of another attempt. */
-    boolean gives(int attempts) {
-        return isOver(attempts) && deadLetterTopic.isPresent();
+    boolean sendsDeadLetter(int attempts) {
+        return isExhausted(attempts) && deadLetterTopic.isPresent();
     }
 
-    /** Whether a message waits for a person from now on. */
+    /** Whether a message is parked for an operator after this many attempts. */
     boolean parks(int attempts) {
-        return isOver(attempts) && deadLetterTopic.isEmpty();
+        return isExhausted(attempts) && deadLetterTopic.isEmpty();
     }
 
-    /** What becomes of a message after its last failure, for the log. */
+    /** Describes for the log what happens to a message after this many failed attempts. */
     String consequence(int attempts) {
-        if (gives(attempts)) {
+        if (sendsDeadLetter(attempts)) {
             return "it goes to the dead-letter topic, and later messages with its key continue";
         }
         return parks(attempts)
@@ -84,7 +84,7 @@ public record RetryPolicy(
                 : "its key is blocked until the retry, and other keys continue";
     }
 
-    /** A dead letter has nothing to wait for. */
+    /** The delay before the next attempt. It is zero after the last one, so that a dead letter is sent at once. */
     long delayMillis(int attempts) {
         if (attempts == 0 || (maxAttempts.isPresent() && attempts == maxAttempts.getAsInt())) {
             return 0;
@@ -92,7 +92,7 @@ public record RetryPolicy(
         return backoff().jitteredMillis(attempts);
     }
 
-    /** No delay is longer: a message whose time is further away was put aside before a clock was set back. */
+    /** The maximum delay, including jitter. A retry time further ahead means that the clock moved back. */
     long longestDelayMillis() {
         return backoff().maxJitteredMillis();
     }

@@ -57,7 +57,7 @@ final class StackTraces {
 
     /** Indents continuation lines, so that a quoted payload cannot pass for a frame or a cause. */
     private static String message(Throwable cause) {
-        String text = Failures.words(cause);
+        String text = Failures.describe(cause);
         return text.substring(0, Math.min(text.length(), MAX_MESSAGE_LENGTH)).replaceAll("\\R", "\n  ");
     }
 

@@ -13,14 +13,14 @@ import java.util.HexFormat;
 import java.util.List;
 import javax.sql.DataSource;
 
-/** Ids of messages in a database whose encoding, such as LATIN1, does not have each character. */
+/** Replaces message ids with characters that the database encoding, such as LATIN1, cannot store. */
 final class StorableIds {
 
     /** The SQLSTATE for a character that the encoding of the database does not have. */
     static final String UNTRANSLATABLE_CHARACTER = "22P05";
 
-    /** With the hash and the consumer's name it has to fit into an index entry, 2,704 bytes. */
-    private static final int MOST_CHARACTERS = 1_000;
+    /** The escaped id, its hash and the consumer's name must fit into an index entry of 2,704 bytes. */
+    private static final int MAX_CHARACTERS = 1_000;
 
     private StorableIds() {}
 
@@ -29,15 +29,14 @@ final class StorableIds {
     }
 
     /**
-     * The same messages, those with an id that the database cannot store under another one. Ids that it can store stay as they
-     * are, since there may be claims of them.
+     * Returns the messages with unstorable ids replaced. Other ids stay unchanged, because they may already be claimed.
      */
     static List<InboxMessage> in(DataSource dataSource, List<InboxMessage> messages) throws SQLException {
         List<InboxMessage> storable = new ArrayList<>(messages.size());
         try (Transaction transaction = Transaction.begin(dataSource)) {
             for (InboxMessage message : messages) {
-                boolean asItIs = isAscii(message.id()) || has(transaction.connection(), message.id());
-                storable.add(asItIs ? message : message.withId(substitute(message.id())));
+                boolean unchanged = isAscii(message.id()) || canStore(transaction.connection(), message.id());
+                storable.add(unchanged ? message : message.withId(substitute(message.id())));
             }
             transaction.commit();
         }
@@ -48,7 +47,7 @@ final class StorableIds {
         return id.chars().allMatch(c -> c < 128);
     }
 
-    private static boolean has(Connection connection, String text) throws SQLException {
+    private static boolean canStore(Connection connection, String text) throws SQLException {
         Savepoint before = connection.setSavepoint();
         try (PreparedStatement statement = connection.prepareStatement("SELECT ?::text")) {
             statement.setString(1, text);
@@ -68,10 +67,10 @@ final class StorableIds {
         }
     }
 
-    /** Readable, and with a hash, since another message may be called what is the first one's escaped id. */
+    /** The escaped id, which stays readable, plus a hash, because another message's id could equal the escaped one. */
     static String substitute(String id) {
         String escaped = EscapedText.escape(id);
-        return escaped.substring(0, Math.min(MOST_CHARACTERS, escaped.length())) + " sha256:" + sha256(id);
+        return escaped.substring(0, Math.min(MAX_CHARACTERS, escaped.length())) + " sha256:" + sha256(id);
     }
 
     private static String sha256(String text) {

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Headers as two arrays side by side: a header's value is bytes, and its name may be there several times. Names are escaped,
- * since the encoding of the database may not have each character.
+ * Stores headers as parallel arrays of names and values, because values are bytes and names can repeat. Names are
+ * escaped, since the database encoding may lack some of their characters.
  */
 final class StoredHeaders {
 

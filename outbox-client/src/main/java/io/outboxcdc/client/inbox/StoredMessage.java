@@ -5,7 +5,8 @@ import java.util.UUID;
 /**
  * A row of {@code inbox_message}.
  *
- * @param attempts how often its handler has thrown
- * @param due whether it is its time; a message that is not holds back those behind it in its lane
+ * @param lane the queue of its topic and key
+ * @param attempts the number of failed attempts
+ * @param due whether it may be handled now; if not, it blocks the later messages of its lane
  */
 record StoredMessage(long seq, UUID lane, int attempts, boolean due, InboxMessage message) {}

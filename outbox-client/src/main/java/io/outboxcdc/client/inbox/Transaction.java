@@ -8,18 +8,22 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 /**
- * A connection for one transaction: rolled back unless committed, and given back as it came. It is ended instead when a handler
- * has left its session in a state in which claims fail (SET ROLE, read only), or when it fails before a handler has it: behind
- * a pooler of transactions another session may have been left so. A pool would hand it out for ever.
+ * Borrows a connection for one transaction. Closing rolls back uncommitted work and restores the connection's settings.
+ *
+ * <p>The connection is aborted instead if a handler changed its role or made it read-only, because the pool would keep
+ * returning a connection on which claims fail. It is also aborted after a failure before any handler ran: a transaction
+ * pooler may have supplied a session that was changed in that way.
  */
 final class Transaction implements AutoCloseable {
 
-    /** Longer than any statement here should take; a server that is gone without a word is waited for no longer. */
-    private static final int ANSWER_MILLIS = (int) TimeUnit.MINUTES.toMillis(10);
+    /**
+     * The default network timeout. It exceeds any expected statement, and bounds the wait for an unresponsive server.
+     */
+    private static final int NETWORK_TIMEOUT_MILLIS = (int) TimeUnit.MINUTES.toMillis(10);
 
     /**
-     * A cursor that is to outlive the transaction is read by COMMIT, and this one cannot be: so a COMMIT fails until it is
-     * closed, in whatever SQL a handler hides it. It needs no table and no right. What is no number becomes the error's text.
+     * Makes any COMMIT fail until the cursor is closed, wherever a handler's SQL contains it. COMMIT evaluates a {@code
+     * WITH HOLD} cursor, and this one's cast fails with the quoted text in its error. It needs no table or privilege.
      */
     private static final String REFUSE_COMMIT = """
             DECLARE inbox_transaction CURSOR WITH HOLD FOR
@@ -27,11 +31,11 @@ final class Transaction implements AutoCloseable {
 
     private static final String ALLOW_COMMIT = "CLOSE inbox_transaction";
 
-    /** What a handler can leave behind that keeps the next claim from being made. */
+    /** Reads the session state that a handler could change so that later claims fail. */
     private static final String SESSION =
             "SELECT concat(current_user, ' ', current_setting('default_transaction_read_only')); ";
 
-    /** The SQLSTATE for a cursor that is not there. */
+    /** The SQLSTATE for a cursor that does not exist. */
     private static final String INVALID_CURSOR_NAME = "34000";
 
     private final Connection connection;
@@ -39,7 +43,7 @@ final class Transaction implements AutoCloseable {
     private final int networkTimeout;
     private String session = "";
     private boolean withHandlers;
-    private boolean spoilt;
+    private boolean sessionChanged;
     private boolean ended;
 
     private Transaction(Connection connection, boolean autoCommit, int networkTimeout) {
@@ -54,7 +58,7 @@ final class Transaction implements AutoCloseable {
             boolean autoCommit = connection.getAutoCommit();
             int networkTimeout = connection.getNetworkTimeout();
             if (networkTimeout == 0) {
-                connection.setNetworkTimeout(Runnable::run, ANSWER_MILLIS);
+                connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
             }
             connection.setAutoCommit(false);
             return new Transaction(connection, autoCommit, networkTimeout);
@@ -69,8 +73,8 @@ final class Transaction implements AutoCloseable {
     }
 
     /**
-     * The connection for handlers. From here on only {@link #commit()} can commit: else the claims of messages would stay whose
-     * handlers have not run yet, and those messages would be lost.
+     * Returns the connection for handlers. Afterwards only {@link #commit()} can commit. An earlier commit would store
+     * the claims of messages that were not handled yet, and so lose them.
      */
     Connection forHandlers() throws SQLException {
         session = execute(REFUSE_COMMIT);
@@ -79,9 +83,10 @@ final class Transaction implements AutoCloseable {
     }
 
     /**
-     * After handlers a statement goes first. PostgreSQL answers the COMMIT of a transaction in which a statement has failed
-     * with a rollback and no error: a handler that had swallowed that error would leave neither claim nor effect, and the
-     * message would count as handled. So would those before one whose handler hides a ROLLBACK in its SQL.
+     * Commits. If handlers ran, a statement first verifies that the transaction is intact. PostgreSQL silently turns
+     * the COMMIT of a failed transaction into a rollback, so a handler that swallowed an SQL error would make its
+     * message count as handled without any effect. A ROLLBACK in a handler's SQL would do the same to the earlier
+     * messages of the batch.
      */
     void commit() throws SQLException {
         if (withHandlers) {
@@ -91,7 +96,7 @@ final class Transaction implements AutoCloseable {
         ended = true;
     }
 
-    /** For one that has found nothing to do. */
+    /** Ends a transaction that changed nothing, so that its connection is reused. */
     void rollBack() throws SQLException {
         connection.rollback();
         ended = true;
@@ -99,7 +104,7 @@ final class Transaction implements AutoCloseable {
 
     private void allowCommit() throws SQLException {
         try {
-            spoilt = !execute(ALLOW_COMMIT).equals(session);
+            sessionChanged = !execute(ALLOW_COMMIT).equals(session);
         } catch (SQLException e) {
             if (INVALID_CURSOR_NAME.equals(e.getSQLState())) {
                 throw new SQLException(
@@ -109,7 +114,7 @@ final class Transaction implements AutoCloseable {
         }
     }
 
-    /** Returns how the session is, by the same way to the server. */
+    /** Executes a statement, and returns the session state from the same round trip. */
     private String execute(String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(SESSION + sql);
@@ -123,7 +128,7 @@ final class Transaction implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         try (Connection closing = connection) {
-            if (spoilt || (!ended && !withHandlers)) {
+            if (sessionChanged || (!ended && !withHandlers)) {
                 closing.abort(Runnable::run);
                 return;
             }
@@ -135,7 +140,8 @@ final class Transaction implements AutoCloseable {
                 closing.setNetworkTimeout(Runnable::run, 0);
             }
         } catch (SQLException e) {
-            // Of a transaction that has ended nothing can be taken back, and of one that has not nothing is there.
+            // A cleanup error cannot change the outcome of a finished transaction. An unfinished one has stored
+            // nothing.
             if (ended) {
                 return;
             }

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Threads that work on the messages that wait: at once when woken, and every half second, since delays end unasked. */
+/** Threads that handle stored messages. They run when woken, and poll every half second for retries that became due. */
 final class Workers implements AutoCloseable {
 
-    private static final long LOOK_MILLIS = 500;
+    private static final long POLL_MILLIS = 500;
 
     private final String consumer;
     private final InboxProcessor processor;
@@ -19,7 +19,7 @@ final class Workers implements AutoCloseable {
     private final Semaphore wakeUps = new Semaphore(0);
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopping;
-    private volatile @Nullable Error death;
+    private volatile @Nullable Error fatalError;
 
     private Workers(String consumer, InboxProcessor processor, Counters counters) {
         this.consumer = consumer;
@@ -47,27 +47,27 @@ final class Workers implements AutoCloseable {
         ReconnectTimer backoff = new ReconnectTimer();
         try {
             while (!stopping) {
-                long pause = LOOK_MILLIS;
+                long pause = POLL_MILLIS;
                 try {
                     while (!stopping && processor.round()) {
                         backoff.reset();
                     }
-                } catch (BrokenOffException e) {
+                } catch (ShutdownException e) {
                     return;
                 } catch (SQLException | RuntimeException e) {
                     counters.databaseTroubles.increment();
                     pause = backoff.begin();
-                    Failures.logTrouble(consumer, pause, e);
+                    Failures.logOutage(consumer, pause, e);
                 }
                 await(pause);
             }
         } catch (Error e) {
-            death = e;
+            fatalError = e;
             throw e;
         }
     }
 
-    /** These threads are ours, so only a handler can have left an interrupt behind, and it must not end them. */
+    /** Ignores interrupts: only a handler can have interrupted these private threads, and that must not stop them. */
     private void await(long pauseMillis) {
         try {
             wakeUps.tryAcquire(pauseMillis, TimeUnit.MILLISECONDS);
@@ -76,15 +76,15 @@ final class Workers implements AutoCloseable {
         }
     }
 
-    /** A worker that has died would leave keys waiting for ever, so the consumer must not go on without it. */
+    /** Fails the consumer if a worker has died, because stored messages could otherwise wait forever. */
     void requireAlive() {
-        Error error = death;
+        Error error = fatalError;
         if (error != null) {
             throw new IllegalStateException("A worker of consumer " + consumer + " terminated with " + error, error);
         }
     }
 
-    /** Waits for the rounds at hand. */
+    /** Stops the workers, and waits for their current batches. */
     @Override
     public void close() {
         stopping = true;

@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 
-/** An aggregate in sixteen bytes, so that ids of any length can be sorted on disk. The first half of a SHA-256. */
+/** The first 16 bytes of an aggregate's SHA-256 hash. The fixed size lets ids of any length be sorted on disk. */
 record AggregateKey(long high, long low) implements Comparable<AggregateKey> {
 
     static final int BYTES = 16;

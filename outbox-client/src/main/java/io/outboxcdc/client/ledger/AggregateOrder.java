@@ -2,10 +2,10 @@ package io.outboxcdc.client.ledger;
 
 import org.jspecify.annotations.Nullable;
 
-/** The arrivals of one aggregate so far, taken in {@link Arrival#ORDER}. Not thread-safe. */
+/** Checks the order of one aggregate's deliveries, which must be added in {@link Arrival#ORDER}. Not thread-safe. */
 final class AggregateOrder {
 
-    /** Where an arrival stands against the highest sequence before it in its lane. */
+    /** How a delivery's sequence compares with the highest earlier one in its partition. */
     enum Standing {
         FIRST,
         IN_ORDER,
@@ -15,12 +15,12 @@ final class AggregateOrder {
 
     private final AggregateKey aggregate;
     private int lane;
-    private boolean severalLanes;
-    private boolean anyAsked;
+    private boolean severalPartitions;
+    private boolean anySelected;
     private @Nullable Sequence highest;
-    private @Nullable Sequence highestAsked;
+    private @Nullable Sequence highestSelected;
 
-    /** Before its first arrival, which is still to be taken. */
+    /** Starts with no deliveries. The caller must also pass {@code first} to {@link #take}. */
     AggregateOrder(Arrival first) {
         aggregate = first.aggregate();
         lane = first.position().lane();
@@ -30,20 +30,20 @@ final class AggregateOrder {
         return aggregate.equals(arrival.aggregate());
     }
 
-    /** Takes the next one. How two neighbours stand to each other is nobody's matter. */
+    /** Evaluates the next delivery. Two events outside the selection are not compared with each other. */
     Standing take(Arrival arrival) {
         if (arrival.position().lane() != lane) {
             lane = arrival.position().lane();
-            severalLanes = true;
+            severalPartitions = true;
             highest = null;
-            highestAsked = null;
+            highestSelected = null;
         }
         Sequence sequence = arrival.sequence();
-        Sequence ahead = arrival.asked() ? highest : highestAsked;
+        Sequence ahead = arrival.selected() ? highest : highestSelected;
         highest = higher(highest, sequence);
-        if (arrival.asked()) {
-            anyAsked = true;
-            highestAsked = higher(highestAsked, sequence);
+        if (arrival.selected()) {
+            anySelected = true;
+            highestSelected = higher(highestSelected, sequence);
         }
         if (ahead == null) {
             return Standing.FIRST;
@@ -54,9 +54,9 @@ final class AggregateOrder {
         return sequence.compareTo(ahead) < 0 ? Standing.LATE : Standing.IN_ORDER;
     }
 
-    /** Whether it has events in several lanes, and one that was asked for. */
+    /** Whether the aggregate has events in several partitions, and at least one selected event. */
     boolean isSpread() {
-        return severalLanes && anyAsked;
+        return severalPartitions && anySelected;
     }
 
     private static Sequence higher(@Nullable Sequence one, Sequence other) {

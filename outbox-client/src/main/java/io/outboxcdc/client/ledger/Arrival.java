@@ -4,14 +4,15 @@ import java.util.Comparator;
 import java.util.UUID;
 
 /**
- * The first sighting of an event in one lane, with its place in the database's order.
+ * The first delivery of an event in one partition, with its position in commit order.
  *
- * @param retained see {@link CommittedEvent}; where not, this may be a repeat whose first record is gone
- * @param asked see {@link CommittedEvent}
+ * @param retained see {@link CommittedEvent}; if false, this may be a duplicate whose original Kafka has deleted
+ * @param selected see {@link CommittedEvent}
  */
-record Arrival(AggregateKey aggregate, Position position, Sequence sequence, UUID id, boolean retained, boolean asked) {
+record Arrival(
+        AggregateKey aggregate, Position position, Sequence sequence, UUID id, boolean retained, boolean selected) {
 
-    /** All arrivals of an aggregate together, lane by lane, in the order of their offsets. */
+    /** Sorts by aggregate, then by partition and offset. */
     static final Comparator<Arrival> ORDER =
             Comparator.comparing(Arrival::aggregate).thenComparing(Arrival::position);
 }

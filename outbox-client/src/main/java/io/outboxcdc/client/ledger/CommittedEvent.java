@@ -8,9 +8,9 @@ import java.util.UUID;
 /**
  * An event whose transaction committed.
  *
- * @param retained whether its topic still has the record, if there ever was one
- * @param sequence without it the order is not judged
- * @param asked false for a neighbour, which is there only so that the order of the others can be told
+ * @param retained whether the event is within its topic's retention
+ * @param sequence its position in its aggregate, or null to skip the order check
+ * @param selected false for a row outside the selection, which only serves to check the order of selected rows
  */
 record CommittedEvent(
         UUID id,
@@ -18,10 +18,10 @@ record CommittedEvent(
         long createdAtMicros,
         boolean retained,
         @Nullable Sequence sequence,
-        boolean asked) {
+        boolean selected) {
 
-    /** Of the rows with one id, the first is the oldest that was asked for. */
+    /** Sorts by id. Among rows that share an id, the oldest selected one comes first. */
     static final Comparator<CommittedEvent> ORDER = Comparator.comparing(CommittedEvent::id)
-            .thenComparing(event -> !event.asked())
+            .thenComparing(event -> !event.selected())
             .thenComparingLong(CommittedEvent::createdAtMicros);
 }

@@ -22,17 +22,17 @@ import java.util.UUID;
  */
 public final class Ledger {
 
-    /** Sightings have one order, that of the consumer, whichever partitions they come from. */
+    /** All deliveries count as one partition, in the order in which the consumer received them. */
     private static final int LANE = 0;
 
     private final Map<UUID, CommittedEvent> entries = new HashMap<>();
-    /** With the number of sightings at that time. */
+    /** Maps each rolled-back event to the number of deliveries at that time, for eviction. */
     private final Map<UUID, Long> rolledBack = new HashMap<>();
 
     private final Map<UUID, Sightings> sightings = new HashMap<>();
-    private final long memory;
-    private Verdict forgotten = Verdict.OF_NOTHING;
-    private long forgottenUntil;
+    private final long window;
+    private Verdict evicted = Verdict.EMPTY;
+    private long evictedUntil;
     private long sightingCount;
     private long missing;
 
@@ -41,8 +41,8 @@ public final class Ledger {
         this(Long.MAX_VALUE);
     }
 
-    private Ledger(long memory) {
-        this.memory = memory;
+    private Ledger(long window) {
+        this.window = window;
     }
 
     /**
@@ -75,12 +75,12 @@ public final class Ledger {
 
     /** Records a delivery. Call it for each record, in partition order. */
     public synchronized void seen(UUID id) {
-        sight(id, false);
+        recordDelivery(id, false);
     }
 
     /** Records a delivery to the dead-letter topic. */
     public synchronized void seenAsDeadLetter(UUID id) {
-        sight(id, true);
+        recordDelivery(id, true);
     }
 
     /** Returns the number of committed events not yet received. */
@@ -90,38 +90,39 @@ public final class Ledger {
 
     /** Evaluates everything recorded so far. */
     public synchronized Verdict verdict() {
-        return forgotten.plus(judge(entries, rolledBack.keySet()));
+        return evicted.plus(evaluate(entries, rolledBack.keySet()));
     }
 
-    private Verdict judge(Map<UUID, CommittedEvent> committed, Set<UUID> undone) {
+    private Verdict evaluate(Map<UUID, CommittedEvent> committed, Set<UUID> aborted) {
         List<Arrival> arrivals = new ArrayList<>();
-        Judge judge = new Judge(Settlement.FINAL, finding -> {}, arrivals::add);
-        committed.forEach((id, event) -> judge.committed(event, 1, 0, sightings.getOrDefault(id, Sightings.NONE)));
+        DeliveryRules rules = new DeliveryRules(Settlement.FINAL, finding -> {}, arrivals::add);
+        committed.forEach((id, event) -> rules.committed(event, 1, 0, sightings.getOrDefault(id, Sightings.NONE)));
         arrivals.sort(Arrival.ORDER);
-        judge.order(arrivals.iterator());
+        rules.order(arrivals.iterator());
 
-        Tally tally = judge.tally();
+        Tally tally = rules.tally();
         return new Verdict(
                 tally.committed(),
                 tally.count(Kind.LOST),
-                // Nobody sends dead letters again while a ledger is kept, so that an event in both places is a repeat.
+                // No redrives happen during a ledger's run, so an event that is also a dead letter counts as a
+                // duplicate.
                 tally.count(Kind.DUPLICATED) + tally.sentAgain(),
                 tally.count(Kind.OUT_OF_ORDER),
                 tally.count(Kind.DEAD_LETTERED),
-                undone.stream().filter(sightings::containsKey).count());
+                aborted.stream().filter(sightings::containsKey).count());
     }
 
-    private void forget(long until) {
+    private void evict(long until) {
         Map<UUID, CommittedEvent> old = new HashMap<>(entries);
         old.keySet().removeIf(id -> !wasSeenBefore(until, id));
-        Set<UUID> undone = new HashSet<>(rolledBack.keySet());
-        undone.removeIf(id -> rolledBack.getOrDefault(id, until) >= until);
+        Set<UUID> aborted = new HashSet<>(rolledBack.keySet());
+        aborted.removeIf(id -> rolledBack.getOrDefault(id, until) >= until);
 
-        forgotten = forgotten.plus(judge(old, undone));
+        evicted = evicted.plus(evaluate(old, aborted));
         entries.keySet().removeAll(old.keySet());
-        rolledBack.keySet().removeAll(undone);
+        rolledBack.keySet().removeAll(aborted);
         sightings.keySet().removeIf(id -> wasSeenBefore(until, id));
-        forgottenUntil = until;
+        evictedUntil = until;
     }
 
     private boolean wasSeenBefore(long sighting, UUID id) {
@@ -129,14 +130,14 @@ public final class Ledger {
         return first != null && first.offset() < sighting;
     }
 
-    private void sight(UUID id, boolean deadLetter) {
+    private void recordDelivery(UUID id, boolean deadLetter) {
         Sightings seen = sightings.computeIfAbsent(id, first -> new Sightings());
         seen.add(new Position(LANE, sightingCount++), deadLetter, false);
         if (seen.total() == 1 && entries.containsKey(id)) {
             missing--;
         }
-        if ((sightingCount - forgottenUntil) / 2 >= memory) {
-            forget(sightingCount - memory);
+        if ((sightingCount - evictedUntil) / 2 >= window) {
+            evict(sightingCount - window);
         }
     }
 

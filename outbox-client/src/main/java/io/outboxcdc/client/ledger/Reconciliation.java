@@ -36,9 +36,9 @@ public final class Reconciliation implements AutoCloseable {
     public Reconciliation(Path folder, int eventsInMemory) {
         this.folder = folder;
         this.eventsInMemory = eventsInMemory;
-        rows = new SpillingSort<>(RecordForms.COMMITTED, CommittedEvent.ORDER, folder, eventsInMemory);
-        sightings = new SpillingSort<>(RecordForms.SIGHTING, Sighting.ORDER, folder, eventsInMemory);
-        replays = new SpillingSort<>(RecordForms.SIGHTING, Sighting.ORDER, folder, eventsInMemory);
+        rows = new SpillingSort<>(Codecs.COMMITTED, CommittedEvent.ORDER, folder, eventsInMemory);
+        sightings = new SpillingSort<>(Codecs.SIGHTING, Sighting.ORDER, folder, eventsInMemory);
+        replays = new SpillingSort<>(Codecs.SIGHTING, Sighting.ORDER, folder, eventsInMemory);
     }
 
     /**
@@ -81,11 +81,11 @@ public final class Reconciliation implements AutoCloseable {
      */
     public Tally judge(Settlement settlement, Consumer<Finding> findings) {
         try (SpillingSort<Arrival> arrivals =
-                new SpillingSort<>(RecordForms.ARRIVAL, Arrival.ORDER, folder, eventsInMemory)) {
-            Judge judge = new Judge(settlement, findings, arrivals::add);
-            new SideBySide(rows.sorted(), sightings.sorted(), replays.sorted()).judge(judge);
-            judge.order(arrivals.sorted());
-            return judge.tally();
+                new SpillingSort<>(Codecs.ARRIVAL, Arrival.ORDER, folder, eventsInMemory)) {
+            DeliveryRules rules = new DeliveryRules(settlement, findings, arrivals::add);
+            new MergeJoin(rows.sorted(), sightings.sorted(), replays.sorted()).judge(rules);
+            rules.order(arrivals.sorted());
+            return rules.tally();
         }
     }
 
@@ -97,7 +97,7 @@ public final class Reconciliation implements AutoCloseable {
     }
 
     /** A merge join on the id. */
-    private static final class SideBySide {
+    private static final class MergeJoin {
         private final Iterator<CommittedEvent> rows;
         private final Iterator<Sighting> sightings;
         private final Iterator<Sighting> replays;
@@ -105,7 +105,7 @@ public final class Reconciliation implements AutoCloseable {
         private @Nullable CommittedEvent row;
         private @Nullable Sighting sighting;
 
-        SideBySide(Iterator<CommittedEvent> rows, Iterator<Sighting> sightings, Iterator<Sighting> replays) {
+        MergeJoin(Iterator<CommittedEvent> rows, Iterator<Sighting> sightings, Iterator<Sighting> replays) {
             this.replays = replays;
             this.rows = rows;
             this.sightings = sightings;
@@ -114,26 +114,26 @@ public final class Reconciliation implements AutoCloseable {
             nextReplay();
         }
 
-        void judge(Judge judge) {
+        void judge(DeliveryRules rules) {
             while (row != null || sighting != null) {
                 CommittedEvent event = row;
                 Sighting next = sighting;
                 if (event != null && (next == null || event.id().compareTo(next.id()) <= 0)) {
-                    judge.committed(
+                    rules.committed(
                             event,
                             rowsOf(event.id(), true),
                             rowsOf(event.id(), false),
                             sightingsOf(event.id()),
                             replaysOf(event.id()));
                 } else if (next != null) {
-                    judge.withoutRow(next.id(), sightingsOf(next.id()));
+                    rules.withoutRow(next.id(), sightingsOf(next.id()));
                 }
             }
         }
 
-        private long rowsOf(UUID id, boolean asked) {
+        private long rowsOf(UUID id, boolean selected) {
             long count = 0;
-            while (row != null && row.id().equals(id) && row.asked() == asked) {
+            while (row != null && row.id().equals(id) && row.selected() == selected) {
                 count++;
                 nextRow();
             }

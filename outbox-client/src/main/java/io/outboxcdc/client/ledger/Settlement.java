@@ -11,7 +11,7 @@ public record Settlement(long settledUntilMicros, boolean everyRow) {
     /** All rows were read, and no more records can arrive. */
     public static final Settlement FINAL = new Settlement(Long.MAX_VALUE, true);
 
-    /** The meaning of a row that was not seen. */
+    /** Classifies a row for which no record was received. */
     Finding.Kind ofUnseen(CommittedEvent event) {
         if (event.createdAtMicros() > settledUntilMicros) {
             return Finding.Kind.ON_THE_WAY;

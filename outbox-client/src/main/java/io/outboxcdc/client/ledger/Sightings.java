@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** All sightings of one event. However many they are, it keeps one position for each lane. */
+/** All deliveries of one event. It keeps counts, and only the first position in each partition. */
 final class Sightings {
 
     static final Sightings NONE = new Sightings();
@@ -18,7 +18,7 @@ final class Sightings {
     private @Nullable Position firstDeadLetter;
     private @Nullable Position firstEvent;
 
-    /** Lanes besides that of the first sighting; nearly always none. */
+    /** The first positions in partitions other than that of the first delivery; almost always empty. */
     private Map<Integer, Position> otherLanes = Map.of();
 
     void add(Position position, boolean deadLetter, boolean later) {
@@ -55,13 +55,13 @@ final class Sightings {
         return onlyLater;
     }
 
-    /** Where a person may look: in an event topic, else in the dead-letter topic; null when never seen. */
+    /** The position to report: in an event topic, or else in the dead-letter topic. Null if nothing was received. */
     @Nullable
     Position first() {
         return firstEvent != null ? firstEvent : firstDeadLetter;
     }
 
-    /** The first sighting in each lane of the event topics. */
+    /** The first delivery in each partition of the event topics. */
     List<Position> firstInEachLane() {
         if (firstEvent == null) {
             return List.of();

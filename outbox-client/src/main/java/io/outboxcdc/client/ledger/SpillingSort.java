@@ -15,22 +15,21 @@ import java.util.PriorityQueue;
 import java.util.UUID;
 
 /**
- * Sorts more than memory holds: sorted runs in one file, merged while they are read. The memory that it takes is that of
- * one run and of the merge's buffers, whatever the data are like; hash partitions would be as large as the busiest
- * aggregate.
+ * An external merge sort, with all sorted runs in one file. It needs memory for one run and the merge buffers, however
+ * skewed the data is. With hash partitioning, the largest aggregate would have to fit in memory.
  *
- * <p>The file has no name from the moment it is open (on POSIX systems), so that it ends with the process, even by
- * SIGKILL. Not thread-safe; throws {@link UncheckedIOException} when the folder cannot take it.
+ * <p>On POSIX systems the file is unlinked when it is opened, so it disappears with the process, even after SIGKILL.
+ * Not thread-safe. Methods throw {@link UncheckedIOException} if the file cannot be written.
  */
 final class SpillingSort<T> implements AutoCloseable {
 
     private static final int MERGE_BYTES = 8 << 20;
-    private static final int MOST_BUFFER_BYTES = 64 << 10;
-    private static final int LEAST_BUFFER_BYTES = 4 << 10;
+    private static final int MAX_BUFFER_BYTES = 64 << 10;
+    private static final int MIN_BUFFER_BYTES = 4 << 10;
 
     private record Run(long begin, long end) {}
 
-    private final RecordForm<T> form;
+    private final Codec<T> codec;
     private final Comparator<T> order;
     private final Path folder;
     private final int inMemory;
@@ -39,12 +38,12 @@ final class SpillingSort<T> implements AutoCloseable {
     private List<T> current = new ArrayList<>();
 
     /**
-     * An empty sort.
+     * Creates an empty sort.
      *
-     * @param inMemory items of one run
+     * @param inMemory the number of items in one run
      */
-    SpillingSort(RecordForm<T> form, Comparator<T> order, Path folder, int inMemory) {
-        this.form = form;
+    SpillingSort(Codec<T> codec, Comparator<T> order, Path folder, int inMemory) {
+        this.codec = codec;
         this.order = order;
         this.folder = folder;
         this.inMemory = inMemory;
@@ -67,14 +66,14 @@ final class SpillingSort<T> implements AutoCloseable {
         }
     }
 
-    /** All items so far in order; may be asked for again, but not while an earlier answer is still being read. */
+    /** Returns all items in order. It can be called again once the previous iterator is no longer in use. */
     Iterator<T> sorted() {
         if (runs.isEmpty()) {
             current.sort(order);
             return current.iterator();
         }
         spill();
-        int buffer = Math.max(LEAST_BUFFER_BYTES, Math.min(MOST_BUFFER_BYTES, MERGE_BYTES / runs.size()));
+        int buffer = Math.max(MIN_BUFFER_BYTES, Math.min(MAX_BUFFER_BYTES, MERGE_BYTES / runs.size()));
         PriorityQueue<Cursor> heads = new PriorityQueue<>(runs.size(), (a, b) -> order.compare(a.head, b.head));
         runs.forEach(run -> heads.add(new Cursor(run, buffer)));
         return new Merge(heads);
@@ -96,9 +95,9 @@ final class SpillingSort<T> implements AutoCloseable {
         current.sort(order);
         try {
             long begin = file.size();
-            ByteBuffer buffer = ByteBuffer.allocate(MOST_BUFFER_BYTES / form.bytes() * form.bytes());
+            ByteBuffer buffer = ByteBuffer.allocate(MAX_BUFFER_BYTES / codec.bytes() * codec.bytes());
             for (T item : current) {
-                form.write(item, buffer);
+                codec.write(item, buffer);
                 if (!buffer.hasRemaining()) {
                     append(buffer);
                 }
@@ -150,7 +149,7 @@ final class SpillingSort<T> implements AutoCloseable {
         }
     }
 
-    /** The place in one run that the merge has reached. */
+    /** The merge's read position in one run. */
     private final class Cursor {
         private final ByteBuffer buffer;
         private final long end;
@@ -158,11 +157,11 @@ final class SpillingSort<T> implements AutoCloseable {
         private T head;
 
         Cursor(Run run, int bytes) {
-            buffer = ByteBuffer.allocate(bytes / form.bytes() * form.bytes()).limit(0);
+            buffer = ByteBuffer.allocate(bytes / codec.bytes() * codec.bytes()).limit(0);
             next = run.begin;
             end = run.end;
             fill();
-            head = form.read(buffer);
+            head = codec.read(buffer);
         }
 
         boolean advance() {
@@ -170,7 +169,7 @@ final class SpillingSort<T> implements AutoCloseable {
                 return false;
             }
             fill();
-            head = form.read(buffer);
+            head = codec.read(buffer);
             return true;
         }
 

@@ -12,9 +12,9 @@ package io.outboxcdc.client.ledger;
  */
 public record Verdict(long committed, long lost, long duplicated, long outOfOrder, long deadLettered, long phantoms) {
 
-    static final Verdict OF_NOTHING = new Verdict(0, 0, 0, 0, 0, 0);
+    static final Verdict EMPTY = new Verdict(0, 0, 0, 0, 0, 0);
 
-    /** The verdict on the events of both; each event is in one of them. */
+    /** Adds the counts of a verdict about a disjoint set of events. */
     Verdict plus(Verdict other) {
         return new Verdict(
                 committed + other.committed,

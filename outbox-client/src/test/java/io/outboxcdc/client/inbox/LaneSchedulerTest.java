@@ -53,7 +53,7 @@ class LaneSchedulerTest {
 
     private LaneScheduler scheduler(Duration look, List<UUID> found) {
         return new LaneScheduler(
-                (connection, after, most) -> {
+                (connection, after, limit) -> {
                     looks.incrementAndGet();
                     nanos.addAndGet(look.toNanos());
                     return found;

@@ -26,20 +26,20 @@ class RetryPolicyTest {
     @Test
     void withoutAnEndNothingIsEverGivenUp() {
         assertThat(FOREVER.parks(1_000_000)).isFalse();
-        assertThat(FOREVER.gives(1_000_000)).isFalse();
+        assertThat(FOREVER.sendsDeadLetter(1_000_000)).isFalse();
     }
 
     @Test
     void atTheEndAMessageIsParkedOrGivenUpNeverBoth() {
         RetryPolicy parks = FOREVER.parkAfter(3);
-        RetryPolicy gives = FOREVER.deadLetterAfter(3, "dead");
+        RetryPolicy sendsDeadLetter = FOREVER.deadLetterAfter(3, "dead");
 
         assertThat(parks.parks(2)).isFalse();
         assertThat(parks.parks(3)).isTrue();
-        assertThat(parks.gives(3)).isFalse();
-        assertThat(gives.gives(2)).isFalse();
-        assertThat(gives.gives(3)).isTrue();
-        assertThat(gives.parks(3)).isFalse();
+        assertThat(parks.sendsDeadLetter(3)).isFalse();
+        assertThat(sendsDeadLetter.sendsDeadLetter(2)).isFalse();
+        assertThat(sendsDeadLetter.sendsDeadLetter(3)).isTrue();
+        assertThat(sendsDeadLetter.parks(3)).isFalse();
     }
 
     @Test

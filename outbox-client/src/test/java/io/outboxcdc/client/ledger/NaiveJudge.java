@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** The rules once more, as a person would write them down: every event against every other. */
 final class NaiveJudge {
 
-    record Row(UUID id, Aggregate aggregate, long createdAt, Sequence sequence, boolean asked) {
+    record Row(UUID id, Aggregate aggregate, long createdAt, Sequence sequence, boolean selected) {
 
         /** Topics drop what is old. */
         boolean retained() {
@@ -32,7 +32,7 @@ final class NaiveJudge {
         rows.forEach(row -> ids.add(row.id()));
         for (UUID id : ids) {
             List<Row> own = rows.stream().filter(row -> row.id().equals(id)).toList();
-            if (own.stream().noneMatch(Row::asked)) {
+            if (own.stream().noneMatch(Row::selected)) {
                 continue;
             }
             long events = count(records, id, false);
@@ -40,7 +40,7 @@ final class NaiveJudge {
             long missing = own.size() - events - deadLetters;
             if (missing > 0) {
                 Row oldest = own.stream()
-                        .filter(Row::asked)
+                        .filter(Row::selected)
                         .min(Comparator.comparing(Row::createdAt))
                         .orElseThrow();
                 put(found, unseen(oldest, settlement), id, missing);
@@ -91,7 +91,7 @@ final class NaiveJudge {
                         && other.position().offset() < record.position().offset())
                 .map(other -> rowOf(rows, other))
                 .filter(other -> other.aggregate().equals(row.aggregate()))
-                .filter(other -> other.asked() || row.asked())
+                .filter(other -> other.selected() || row.selected())
                 .map(Row::sequence)
                 .filter(Objects::nonNull);
     }
@@ -104,7 +104,7 @@ final class NaiveJudge {
                 .values()
                 .stream()
                 .filter(own ->
-                        own.stream().anyMatch(record -> rowOf(rows, record).asked()))
+                        own.stream().anyMatch(record -> rowOf(rows, record).selected()))
                 .filter(own -> own.stream()
                                 .map(record -> record.position().lane())
                                 .distinct()

@@ -57,7 +57,8 @@ class ReconciliationPropertyTest {
         found.forEach((kind, ids) ->
                 sums.put(kind, ids.values().stream().mapToLong(Long::longValue).sum()));
         assertThat(tally.found()).isEqualTo(sums);
-        assertThat(tally.committed()).isEqualTo(rows.stream().filter(Row::asked).count());
+        assertThat(tally.committed())
+                .isEqualTo(rows.stream().filter(Row::selected).count());
         assertThat(tally.spreadAggregates()).isEqualTo(NaiveJudge.spreadAggregates(rows, records));
         assertThat(Map.of(true, tally.tied(), false, tally.ordered()))
                 .isEqualTo(NaiveJudge.byWhetherTied(rows, records));
@@ -161,12 +162,12 @@ class ReconciliationPropertyTest {
                 .as(Sequence::new)
                 .injectNull(0.1);
         return Arbitraries.of(Arbitraries.just(true), Arbitraries.of(true, false))
-                .flatMap(asked -> Combinators.combine(
+                .flatMap(selected -> Combinators.combine(
                                 Arbitraries.of(IDS),
                                 aggregates,
                                 Arbitraries.longs().between(0, 9),
                                 sequences,
-                                asked)
+                                selected)
                         .as(Row::new)
                         .list()
                         .ofMaxSize(25));
@@ -191,7 +192,7 @@ class ReconciliationPropertyTest {
     }
 
     private static void note(Row row, Reconciliation reconciliation) {
-        if (row.asked()) {
+        if (row.selected()) {
             reconciliation.committed(row.id(), row.aggregate(), row.createdAt(), row.retained(), row.sequence());
         } else {
             reconciliation.neighbour(row.id(), row.aggregate(), row.retained(), row.sequence());

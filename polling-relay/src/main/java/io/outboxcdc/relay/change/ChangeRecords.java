@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes of a row the record of its INSERT, in the shape in which Debezium's PostgreSQL connector would deliver it. What
- * only the write-ahead log tells is not there: position and transaction. Thread-safe.
+ * Converts a row to the change record that Debezium's PostgreSQL connector would emit for its INSERT. The LSN and the
+ * transaction id are absent, because only the WAL has them. Thread-safe.
  */
 public final class ChangeRecords {
 
@@ -27,10 +27,10 @@ public final class ChangeRecords {
     private final String topic;
 
     /**
-     * For one table.
+     * Creates a converter for one table.
      *
-     * @param columns in the order of the values of {@link EventRow}
-     * @param name what the connector would have as its {@code topic.prefix}
+     * @param columns in the order of {@link EventRow#values}
+     * @param name the equivalent of the connector's {@code topic.prefix}
      */
     public ChangeRecords(List<OutboxColumn> columns, String name, String database, TableName table) {
         this.table = table;
@@ -60,12 +60,12 @@ public final class ChangeRecords {
                 .build();
     }
 
-    /** As the router names it in a dead letter. */
+    /** The table's name as the router writes it in a dead letter. */
     public String tableName() {
         return table.schema() + "." + table.table();
     }
 
-    /** In the order of the values of {@link EventRow}. */
+    /** The routed columns, in the order of {@link EventRow#values}. */
     public List<OutboxColumn> columns() {
         return columns;
     }
@@ -83,7 +83,7 @@ public final class ChangeRecords {
         Struct origin = new Struct(source)
                 .put("connector", "postgresql")
                 .put("name", name)
-                .put("ts_ms", written(event, now).toEpochMilli())
+                .put("ts_ms", timestamp(event, now).toEpochMilli())
                 .put("db", database)
                 .put("schema", table.schema())
                 .put("table", table.table());
@@ -95,8 +95,11 @@ public final class ChangeRecords {
         return new SourceRecord(Map.of(), Map.of(), topic, null, null, null, change, value);
     }
 
-    /** A writer can give any time, {@code infinity} too, and Kafka takes none before 1970. */
-    private static Instant written(EventRow event, Instant now) {
+    /**
+     * Limits {@code created_at} to between 1970 and now. Writers can set any time, even {@code infinity}, and Kafka
+     * rejects negative timestamps.
+     */
+    private static Instant timestamp(EventRow event, Instant now) {
         Instant given = event.createdAt().isAfter(now) ? now : event.createdAt();
         return given.isBefore(Instant.EPOCH) ? Instant.EPOCH : given;
     }

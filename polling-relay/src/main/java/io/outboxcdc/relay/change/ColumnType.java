@@ -70,7 +70,7 @@ public enum ColumnType {
         return time == null ? null : ChronoUnit.MICROS.between(LocalDateTime.of(1970, 1, 1, 0, 0), clamped(time));
     }
 
-    /** Infinity has no microseconds; what is outside of PostgreSQL's years is the driver's word for it. */
+    /** The driver represents infinity by years outside PostgreSQL's range, whose microseconds would overflow a long. */
     private static LocalDateTime clamped(LocalDateTime time) {
         LocalDateTime last = LocalDateTime.of(294_246, 12, 31, 23, 59);
         LocalDateTime first = LocalDateTime.of(-4_713, 1, 1, 0, 0);

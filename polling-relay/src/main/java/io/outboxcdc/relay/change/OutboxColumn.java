@@ -1,4 +1,4 @@
 package io.outboxcdc.relay.change;
 
-/** A column that the router gets. */
+/** A column that is passed to the router. */
 public record OutboxColumn(String name, ColumnType type) {}

@@ -1,4 +1,4 @@
-/** A row of the outbox as the change record that Debezium's connector would have made of it. */
+/** Converts outbox rows to the change records that Debezium's connector would emit. */
 @NullMarked
 package io.outboxcdc.relay.change;
 

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * What the relay is to do.
+ * The relay's validated configuration.
  *
- * @param columns those that the router gets
- * @param router  the router's options
+ * @param columns the columns passed to the router
+ * @param router the router's options
  */
 public record Configuration(
         Database database,
@@ -32,7 +32,6 @@ public record Configuration(
         String httpAddress,
         int httpPort) {
 
-    /** Copies what can be changed. */
     public Configuration {
         columns = List.copyOf(columns);
         router = Map.copyOf(router);
@@ -46,16 +45,16 @@ public record Configuration(
                 : OptionalInt.empty();
     }
 
-    /** Topics that are the relay's own matter. */
+    /** Whether missing topics are created, and the names of the relay's own topics. */
     public record Topics(boolean create, String deadLetter, String position) {}
 
-    /** How much is published at once. */
+    /** The size limits of a batch. */
     public record Batches(int mostRows, long mostBytes) {}
 
-    /** How long to wait for what. */
+    /** The backoff ranges for polling and for retrying a failed event. */
     public record Pauses(Duration shortestPoll, Duration longestPoll, Duration firstRetry, Duration longestRetry) {}
 
-    /** What becomes of published events. */
+    /** How long published rows are kept, and how they are deleted. */
     public record Retention(Duration keep, Duration interval, int batchRows) {}
 
     @Override

@@ -24,12 +24,12 @@ import java.util.Map;
 
 import static java.util.Objects.requireNonNull;
 
-/** Reads the configuration file, a properties file, and says all that is wrong with it. */
+/** Reads the relay's properties file, and reports all its errors together. */
 public final class ConfigurationReader {
 
     private static final String DEAD_LETTER = "dead.letter.topic";
 
-    /** The router's options as the shipped connector has them. */
+    /** The default router options, which match the shipped connector configuration. */
     private static final Map<String, String> ROUTER = Map.of(
             "table.include.list",
             "public.outbox",
@@ -109,7 +109,9 @@ public final class ConfigurationReader {
         }
     }
 
-    /** Rows with one key in another column would be in different shards. */
+    /**
+     * Holds need {@code aggregate_id} as the key. With another column, rows of one key could be in different shards.
+     */
     private void checkHold(Settings router) {
         if (router.onInvalidEvent() == Choice.OnInvalidEvent.HOLD
                 && !(router.columns().id().equals("id")
@@ -177,7 +179,7 @@ public final class ConfigurationReader {
 
     private Map<String, String> router() {
         Map<String, String> options = new HashMap<>(ROUTER);
-        // A list of regular expressions: a dot stands in for any character that has a meaning there.
+        // The option is a list of regular expressions, so each special character is replaced by a wildcard.
         options.put("table.include.list", (table.schema() + "." + table.table()).replaceAll("\\W", "."));
         options.putAll(file.under(RelayOption.ROUTER));
         return options;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** Every option of the relay, each declared here and nowhere else: the checks and the reference page are made from it. */
+/** The relay's options. Validation and the reference page are derived from these declarations. */
 @SuppressWarnings("ImmutableEnumChecker") // Defaults and validators are immutable.
 public enum RelayOption {
     JDBC_URL(
@@ -125,10 +125,10 @@ public enum RelayOption {
             "Listen address for metrics and health; 0.0.0.0 for all interfaces."),
     HTTP_PORT("http.port", ConfigDef.Type.INT, 8091, Range.between(0, 65_535), "Listen port; 0 picks a free one.");
 
-    /** Options of this prefix are settings of Kafka's producer, and of its admin client. */
+    /** The prefix of settings for the Kafka producer and admin client. */
     public static final String KAFKA = "kafka.";
 
-    /** Options of this prefix are the router's. */
+    /** The prefix of the router's options. */
     public static final String ROUTER = "router.";
 
     private final String key;
@@ -145,12 +145,15 @@ public enum RelayOption {
         this.doc = doc;
     }
 
-    /** Its name in the file. */
+    /** The option's name in the configuration file. */
     public String key() {
         return key;
     }
 
-    /** Converts a value of the shared grammar to what {@link ConfigDef} reads. A bare number has the unit in the option's name. */
+    /**
+     * Converts a value such as {@code 5s} to the form that {@link ConfigDef} reads. A bare number has the unit in the
+     * option's name.
+     */
     String normalize(String text) {
         if (type == ConfigDef.Type.BOOLEAN) {
             return String.valueOf(Values.bool(text));

@@ -1,4 +1,4 @@
-/** The one configuration file: every option declared once, all problems said at once. */
+/** Declares the relay's options, and reads and validates its configuration file. */
 @NullMarked
 package io.outboxcdc.relay.config;
 

@@ -6,15 +6,18 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Whose order an event belongs to. Either part is null only in a table that lacks the checks. */
+/** The aggregate within which an event keeps its order. A part can be null only if the table lacks its constraints. */
 public record AggregateKey(@Nullable String type, @Nullable String id) {
 
-    /** Stands for this id under every aggregate type. */
+    /** A wildcard that matches this id in every aggregate type. */
     public AggregateKey ofAnyType() {
         return new AggregateKey("", id);
     }
 
-    /** For an SQL array. NULL and empty wait together: neither is in a table that has its checks. */
+    /**
+     * One part of each key, for an SQL array. Null becomes empty, so the two block each other; the table's constraints
+     * allow neither.
+     */
     public static String[] parts(Set<AggregateKey> keys, Function<AggregateKey, @Nullable String> part) {
         return keys.stream()
                 .map(key -> Objects.requireNonNullElse(part.apply(key), ""))

@@ -15,25 +15,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which events a batch has. The note is a part of the batch's Kafka transaction, as the metadata of an offset, so it is
- * there exactly when the events are. Whoever takes a shard over learns from it whether the last batch was published and
- * only not yet marked in the database.
+ * Lists the events of a batch. The note is committed as offset metadata in the batch's Kafka transaction, so it exists
+ * exactly if the events do. It tells a shard's next owner whether the last batch was published but not yet marked in
+ * the database.
  *
- * @param number one more than that of the shard's batch before
- * @param seqs   of the events, rising
- * @param digest of the events' ids: after a restore of the database the same seqs can belong to other events
+ * @param number consecutive within a shard
+ * @param seqs the events' {@code seq} values, ascending
+ * @param digest a hash of the event ids, because a restored database can reuse {@code seq} values for other events
  */
 public record BatchNote(long number, List<Long> seqs, long digest) {
 
-    /** A broker takes so many bytes by default ({@code offset.metadata.max.bytes}). */
+    /** The default of the broker's {@code offset.metadata.max.bytes}. */
     public static final int MOST_CHARACTERS = 4096;
 
-    /** Version, number and digest, each followed by a dot, at their longest. */
-    private static final int LONGEST_HEAD = 2 + 20 + 17;
+    /** The maximum length of the version, number and digest, each followed by a dot. */
+    private static final int MAX_HEADER_LENGTH = 2 + 20 + 17;
 
-    private static final Pattern FORM = Pattern.compile("1\\.(\\d{1,19})\\.([0-9a-f]{16})\\.([A-Za-z0-9_-]*)");
+    private static final Pattern FORMAT = Pattern.compile("1\\.(\\d{1,19})\\.([0-9a-f]{16})\\.([A-Za-z0-9_-]*)");
 
-    /** Copies the seqs. */
     public BatchNote {
         seqs = List.copyOf(seqs);
     }
@@ -58,7 +57,7 @@ public record BatchNote(long number, List<Long> seqs, long digest) {
         }
     }
 
-    /** How many of these rows, from the first on, one note has room for. */
+    /** The number of leading rows that fit into one note. */
     public static int fitting(List<EventRow> rows) {
         int count = rows.size();
         while (true) {
@@ -70,13 +69,16 @@ public record BatchNote(long number, List<Long> seqs, long digest) {
         }
     }
 
-    /** A redriven row is published before followers with lower seqs. */
+    /**
+     * A batch can be unsorted: a redriven row is published before the held rows that waited for it, despite its higher
+     * seq.
+     */
     private static List<EventRow> bySeq(List<EventRow> rows) {
         return rows.stream().sorted(Comparator.comparingLong(EventRow::seq)).toList();
     }
 
     private static int fittingBySeq(List<EventRow> rows) {
-        int room = (MOST_CHARACTERS - LONGEST_HEAD) / 4 * 3;
+        int room = (MOST_CHARACTERS - MAX_HEADER_LENGTH) / 4 * 3;
         long before = 0;
         int count = 0;
         for (EventRow row : rows) {
@@ -90,7 +92,7 @@ public record BatchNote(long number, List<Long> seqs, long digest) {
         return count;
     }
 
-    /** As it is stored: the distances of the seqs, seven bits to a byte. */
+    /** Serializes the note. The differences between the seqs are encoded as varints, in Base64. */
     public String text() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         long before = 0;
@@ -109,9 +111,9 @@ public record BatchNote(long number, List<Long> seqs, long digest) {
                         number, digest, Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray()));
     }
 
-    /** What was stored; empty when it is no note of ours. */
+    /** Parses the output of {@link #text}. Returns empty for any other metadata. */
     public static Optional<BatchNote> parse(String text) {
-        Matcher form = FORM.matcher(text);
+        Matcher form = FORMAT.matcher(text);
         if (!form.matches()) {
             return Optional.empty();
         }
@@ -128,22 +130,22 @@ public record BatchNote(long number, List<Long> seqs, long digest) {
     private static List<Long> seqs(byte[] bytes) {
         List<Long> seqs = new ArrayList<>();
         long before = 0;
-        long distance = 0;
+        long delta = 0;
         int shift = 0;
         for (byte each : bytes) {
-            distance |= (long) (each & 0x7f) << shift;
+            delta |= (long) (each & 0x7f) << shift;
             shift += 7;
             if (each >= 0) {
-                before += distance;
+                before += delta;
                 seqs.add(before);
-                distance = 0;
+                delta = 0;
                 shift = 0;
             }
         }
         return seqs;
     }
 
-    private static int bytes(long distance) {
-        return Math.max(1, (Long.SIZE - Long.numberOfLeadingZeros(distance) + 6) / 7);
+    private static int bytes(long delta) {
+        return Math.max(1, (Long.SIZE - Long.numberOfLeadingZeros(delta) + 6) / 7);
     }
 }

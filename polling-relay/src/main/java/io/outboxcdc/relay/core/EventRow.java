@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A row of the outbox that is to be published.
+ * An unpublished outbox row.
  *
- * @param seq       its place in the order of the inserts
- * @param id        the event's id as text
- * @param attempts  how often publishing it has failed
- * @param createdAt when it was written
- * @param values    the columns that the router gets, in the order in which they are configured
- * @param unfetched the sizes in bytes of values that were too large to fetch, by column; they are null in {@code values}
+ * @param seq its position in insert order
+ * @param id the event id as text
+ * @param attempts the number of failed publish attempts
+ * @param values the columns passed to the router, in their configured order
+ * @param unfetched the sizes in bytes of values that were too large to fetch, by column; they are null in {@code
+ *     values}
  */
 public record EventRow(
         long seq,

@@ -3,15 +3,15 @@ package io.outboxcdc.relay.core;
 import java.util.Collection;
 import java.util.TreeSet;
 
-/** How many shards each instance holds, so that all of them agree without talking. */
+/** Divides the shards among instances. The result is deterministic, so the instances need no coordination. */
 public final class FairShare {
 
     private FairShare() {}
 
     /**
-     * The share of one instance: shares add up to all shards, and differ by one at most.
+     * The number of shards for one instance. The shares add up to all shards, and differ by at most one.
      *
-     * @param instances those that are alive; {@code instance} counts among them in any case
+     * @param instances the live instances; {@code instance} is counted even if it is not among them
      */
     public static int of(int shards, Collection<String> instances, String instance) {
         TreeSet<String> all = new TreeSet<>(instances);

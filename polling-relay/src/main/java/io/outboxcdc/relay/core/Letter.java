@@ -5,7 +5,10 @@ import java.util.Optional;
 /** A row that is published as a dead letter. */
 public record Letter(EventRow row, String reason, boolean blamesType) {
 
-    /** What it holds under strict order: nothing without a key, and the key under every type if its own type is in doubt. */
+    /**
+     * The aggregate that this dead letter blocks under {@code on.invalid.event=hold}: none if the row has no key, and
+     * the key in every aggregate type if the row's type may be wrong.
+     */
     public Optional<AggregateKey> holds() {
         AggregateKey own = row.aggregate();
         String key = own.id();

@@ -1,4 +1,4 @@
-/** What the relay decides: which rows, when, whose. Needs the JDK alone. */
+/** The relay's value types and calculations. This package depends only on the JDK. */
 @NullMarked
 package io.outboxcdc.relay.core;
 

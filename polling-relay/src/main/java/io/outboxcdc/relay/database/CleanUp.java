@@ -4,7 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** Removes events that were published long ago, in small transactions. Several instances may do it at once. */
+/** Deletes published rows after their retention period, in small transactions. Instances can run it concurrently. */
 public final class CleanUp {
 
     private final Database database;
@@ -19,13 +19,14 @@ public final class CleanUp {
         this.largeRowBytes = maxRecordBytes / 10 * 9;
     }
 
-    /** Removes one batch of what is old enough, and returns how many there were. */
+    /** Deletes one batch of expired rows, and returns their number. */
     public int run() throws SQLException {
         try (Connection connection = database.connect()) {
             Statements sql = new Statements(connection, database.table());
-            String unneeded =
-                    notListed(sql, "kept_row", "kept_at") + notListed(sql, "held", "hold_key") + notUnrecorded(sql);
-            // created_at has the index; a row that waited long is kept for the retention from its publication on.
+            String unneeded = exceptListedIn(sql, "kept_row", "kept_at")
+                    + exceptListedIn(sql, "held", "hold_key")
+                    + exceptEarlierLargeRows(sql);
+            // The condition on created_at uses its index. Retention itself counts from published_at.
             return sql.run("""
                     DELETE FROM {outbox} WHERE ctid = ANY (ARRAY(
                         SELECT ctid FROM {outbox} AS event
@@ -37,8 +38,11 @@ public final class CleanUp {
         }
     }
 
-    /** Spares the large rows that were published before letters were recorded, because a letter may have omitted their payload. */
-    private String notUnrecorded(Statements sql) throws SQLException {
+    /**
+     * Keeps large rows that were published before the relay began to record dead letters. Such a row may be the only
+     * copy of a payload that its dead letter omitted.
+     */
+    private String exceptEarlierLargeRows(Statements sql) throws SQLException {
         String since = "NULL";
         String bytes = String.valueOf(largeRowBytes);
         if (sql.has("shard", "letters_since")) {
@@ -52,8 +56,8 @@ public final class CleanUp {
                 .formatted(since, bytes);
     }
 
-    /** Spares the rows that dead letters and holds need. Older SQL lacks these tables. */
-    private static String notListed(Statements sql, String suffix, String marker) throws SQLException {
+    /** Keeps the rows that dead letters and holds need. Older SQL lacks the tables that list them. */
+    private static String exceptListedIn(Statements sql, String suffix, String marker) throws SQLException {
         if (!sql.has(suffix, marker)) {
             return "";
         }
@@ -64,7 +68,7 @@ public final class CleanUp {
         return " AND NOT EXISTS (SELECT FROM {outbox_" + suffix + "} WHERE event_id = event.id::text OFFSET 0)";
     }
 
-    /** How many a full batch has: then there may be more. */
+    /** The batch size. After a full batch, more expired rows may remain. */
     public int batchRows() {
         return batchRows;
     }

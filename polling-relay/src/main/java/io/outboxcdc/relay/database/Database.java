@@ -10,7 +10,7 @@ import java.sql.Statement;
 import java.util.Properties;
 
 /**
- * Where the outbox is.
+ * The connection settings and the outbox table.
  *
  * @param url {@code jdbc:postgresql:...}, without a password
  */
@@ -18,31 +18,31 @@ public record Database(String url, String user, String password, TableName table
 
     private static final String CONNECT_SECONDS = "10";
 
-    /** A server that does not answer for so long is given up, else a worker would wait for ever. */
-    private static final String ANSWER_SECONDS = "60";
+    /** Without a socket timeout, a worker would wait forever for an unresponsive server. */
+    private static final String SOCKET_TIMEOUT_SECONDS = "60";
 
-    /** A connection in auto-commit mode. */
+    /** Opens a connection in auto-commit mode. */
     public Connection connect() throws SQLException {
         Properties properties = new Properties();
         properties.setProperty("user", user);
         properties.setProperty("password", password);
         properties.setProperty("ApplicationName", "polling-relay");
         properties.setProperty("connectTimeout", CONNECT_SECONDS);
-        properties.setProperty("socketTimeout", ANSWER_SECONDS);
+        properties.setProperty("socketTimeout", SOCKET_TIMEOUT_SECONDS);
         properties.setProperty("tcpKeepAlive", "true");
-        // A standby may still hold events for unpublished that the primary has marked.
+        // A lagging standby would show published events as unpublished.
         properties.setProperty("targetServerType", "primary");
         Connection connection = DriverManager.getConnection(url, properties);
         try (Statement statement = connection.createStatement()) {
-            // The table is empty of unpublished rows at one moment and full of them at the next, so statistics mislead.
+            // The number of unpublished rows changes too quickly for the planner's statistics.
             statement.execute("SET enable_seqscan = off; SET plan_cache_mode = force_custom_plan");
-            // The same estimates can make PostgreSQL compile a query, which takes longer than running it.
+            // Wrong estimates can also trigger JIT compilation, which takes longer than the query.
             statement.execute("SET jit = off");
-            // Leases are prolonged while batches are marked, in the same rows: serializable, one of the two would fail.
+            // Lease renewal and batch marking update the same rows, so stricter isolation would fail one of them.
             statement.execute("SET default_transaction_isolation = 'read committed'");
-            // A row that somebody else has locked must not cost the shard's lease, whose row is locked meanwhile.
+            // Marking a batch locks the shard's row. A long wait for an event's row lock would let the lease expire.
             statement.execute("SET lock_timeout = '3s'");
-            // A mark that a crash takes back would be an event that is published twice.
+            // If a crash lost the update of published_at, the event would be published twice.
             statement.execute("SELECT set_config('synchronous_commit', 'on', false)"
                     + " WHERE current_setting('synchronous_commit') = 'off'");
             requireAllRows(connection);

@@ -1,8 +1,8 @@
 package io.outboxcdc.relay.database;
 
 /**
- * The right to publish the events of a shard. It is over as soon as the shard has another epoch.
+ * An instance's ownership of a shard. It ends when the shard's epoch changes.
  *
- * @param epoch how often the shard has been taken over
+ * @param epoch incremented each time the shard is acquired
  */
 public record Lease(int shard, long epoch) {}

@@ -6,7 +6,7 @@ import io.outboxcdc.relay.core.Letter;
 import java.sql.SQLException;
 import java.util.List;
 
-/** What the database must know about a batch with dead letters before Kafka commits it. Does nothing on older SQL. */
+/** Records a batch's dead letters in the database before Kafka commits them. Does nothing on older SQL. */
 public record LetterRows(Statements sql, int shard) {
 
     /** Not cached, so that an upgrade of the SQL needs no restart. */
@@ -24,8 +24,8 @@ public record LetterRows(Statements sql, int shard) {
     }
 
     /**
-     * Whether the note is about this database's rows. Its digest cannot prove that once a redrive has replaced one of them, which is
-     * possible as soon as Kafka has the letter.
+     * Whether this database recorded the batch. The note's digest cannot prove that once a redrive has replaced one of
+     * its rows, which is possible as soon as Kafka has the dead letter.
      */
     public boolean wasAnnounced(BatchNote note) throws SQLException {
         return isInstalled(sql)

@@ -15,40 +15,39 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the relay finds in the database.
+ * The structure of the outbox, as read from the database.
  *
- * @param database   its name
- * @param shards     how many there are
- * @param columns    those that the router gets
- * @param takenOver  whether another publisher takes the events that are written now
- * @param role       as whom the relay has logged in
+ * @param database the database's name
+ * @param shards the number of shards
+ * @param columns the columns passed to the router
+ * @param takenOver whether another publisher, such as the connector, is responsible for new events
+ * @param role the relay's database role
  */
 public record OutboxLayout(
         String database, TableName table, int shards, List<OutboxColumn> columns, boolean takenOver, String role) {
 
-    private static final String TO_DO = " Apply sql/65_polling.sql with outbox.polling = on.";
+    private static final String REMEDY = " Apply sql/65_polling.sql with outbox.polling = on.";
 
-    /** Copies the columns. */
     public OutboxLayout {
         columns = List.copyOf(columns);
     }
 
     /**
-     * Looks at the outbox.
+     * Reads and validates the layout.
      *
-     * @param wanted   the names of the columns for the router
-     * @param problems takes everything that keeps the relay from working; then the layout is of no use
+     * @param wanted the names of the columns for the router
+     * @param problems receives every reason why the relay cannot run; the result is then empty
      */
     public static Optional<OutboxLayout> read(
             Connection connection, TableName table, List<String> wanted, List<String> problems) throws SQLException {
         Map<String, String> types = types(connection, table);
         if (types.isEmpty()) {
-            problems.add("there is no table " + table + "." + TO_DO);
+            problems.add("there is no table " + table + "." + REMEDY);
             return Optional.empty();
         }
         for (String own : List.of("seq", "published_at", "attempts", "created_at")) {
             if (!types.containsKey(own)) {
-                problems.add(table + " has no column " + own + "." + TO_DO);
+                problems.add(table + " has no column " + own + "." + REMEDY);
             }
         }
         List<OutboxColumn> columns = new ArrayList<>();
@@ -66,7 +65,7 @@ public record OutboxLayout(
             }
         }
         if (types(connection, table.related("shard")).isEmpty()) {
-            problems.add("there is no table " + table.related("shard") + "." + TO_DO);
+            problems.add("there is no table " + table.related("shard") + "." + REMEDY);
         }
         if (!problems.isEmpty()) {
             return Optional.empty();
@@ -80,14 +79,16 @@ public record OutboxLayout(
                 text(connection, "SELECT current_user::text").orElseThrow()));
     }
 
-    /** Whether new rows count as published from the start: see {@code sql/65_polling.sql}. */
+    /**
+     * Whether {@code published_at} has a default, which makes the relay ignore new rows. See {@code
+     * sql/65_polling.sql}.
+     */
     public static boolean isTakenOver(Connection connection, TableName table) throws SQLException {
         return text(connection, """
                         SELECT 'yes' FROM pg_attribute
                         WHERE attrelid = %s::regclass AND attname = 'published_at' AND atthasdef""".formatted(table.literal())).isPresent();
     }
 
-    /** How many shards there are. */
     public static int countShards(Connection connection, TableName table) throws SQLException {
         return Integer.parseInt(text(
                         connection,

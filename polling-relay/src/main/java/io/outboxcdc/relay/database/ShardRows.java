@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The events of one shard. There is no cursor: each time the lowest unpublished ones are read, so that a transaction that
- * commits late is found whatever its place. Not thread-safe.
+ * Reads and marks the events of one shard. It keeps no position, but always reads the unpublished rows with the lowest
+ * {@code seq}, so it also finds those of a transaction that commits late. Not thread-safe.
  */
 public final class ShardRows {
 
@@ -35,22 +35,22 @@ public final class ShardRows {
     private final List<OutboxColumn> columns;
     private final String ofShard;
 
-    /** Over a connection in auto-commit mode. */
+    /** The connection must be in auto-commit mode. */
     public ShardRows(Connection connection, int shard, OutboxLayout layout) {
         this.connection = connection;
         this.table = layout.table();
         this.shard = shard;
         this.columns = layout.columns();
-        // As in the index: the number of shards is a literal there.
+        // The shard count must be a literal to match the index expression.
         this.ofShard = table.related("shard_of").sql() + "(aggregate_id, " + layout.shards()
                 + ") = ? AND published_at IS NULL";
     }
 
     /**
-     * The next unpublished events, in their order.
+     * Reads the next unpublished events, in order.
      *
-     * @param blocked   aggregates whose events are left out
-     * @param mostBytes in memory; at least one event is read
+     * @param blocked aggregates whose events are omitted
+     * @param mostBytes the limit on their uncompressed size; at least one event is read
      * @param fetchLimit values with more bytes stay on the server; see {@link EventRow#unfetched}
      */
     public List<EventRow> read(Set<AggregateKey> blocked, int mostRows, long mostBytes, long fetchLimit)
@@ -69,7 +69,7 @@ public final class ShardRows {
                         mostBytes);
     }
 
-    /** The first of these events, in the given order, with the limits of {@link #read}. */
+    /** Reads these events in the given order, until it reaches the limits described at {@link #read}. */
     public List<EventRow> readByIds(List<String> ids, long mostBytes, long fetchLimit) throws SQLException {
         String candidates = """
                 SELECT (SELECT ctid FROM %s WHERE id = given.id)
@@ -95,10 +95,9 @@ public final class ShardRows {
     }
 
     /**
-     * Marks the events of a batch that was published, and takes the batch's number as the last. One statement, so that
-     * both or neither is there.
+     * Marks a batch's events as published and stores its number, atomically in one statement.
      *
-     * @return how many were marked; none when the shard's last number is not the one before
+     * @return the number of marked rows; 0 unless the batch directly follows the shard's last one
      */
     public int mark(BatchNote note) throws SQLException {
         try (PreparedStatement mark =
@@ -132,7 +131,7 @@ public final class ShardRows {
         }
     }
 
-    /** Publishing these failed once more. */
+    /** Counts a failed publish attempt for each of these rows. */
     public void countAttempt(List<Long> seqs) throws SQLException {
         try (PreparedStatement count = connection.prepareStatement(
                 "UPDATE %s SET attempts = attempts + 1 WHERE %s AND seq = ANY (?)".formatted(table.sql(), ofShard))) {
@@ -155,7 +154,10 @@ public final class ShardRows {
         }
     }
 
-    /** The driver gives bytes as text, too, and what it makes of them would be published. */
+    /**
+     * Fails if a column's type has changed. The driver would silently convert it, such as bytea to text, and the relay
+     * would publish the converted value.
+     */
     private void requireSameTypes(ResultSetMetaData found) throws SQLException {
         for (int i = 0; i < columns.size(); i++) {
             OutboxColumn column = columns.get(i);

@@ -14,8 +14,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Leases and instances, in the tables {@code outbox_shard} and {@code outbox_relay}. Every time is the database's, so
- * clocks of instances need not agree. Leases share the work out; that nothing is published twice rests on Kafka's fencing.
+ * Manages leases and instances in {@code outbox_shard} and {@code outbox_relay}. All times come from the database, so
+ * the instances' clocks need not agree. Leases only distribute the work; Kafka's producer fencing prevents duplicates.
  */
 public final class ShardTable {
 
@@ -25,7 +25,7 @@ public final class ShardTable {
     private final String instance;
     private final Duration lease;
 
-    /** For one instance, over a connection in auto-commit mode. */
+    /** Acts for one instance. The connection must be in auto-commit mode. */
     public ShardTable(Connection connection, TableName table, String instance, Duration lease) {
         this.connection = connection;
         this.shards = table.related("shard").sql();
@@ -34,7 +34,7 @@ public final class ShardTable {
         this.lease = lease;
     }
 
-    /** Says that this instance is alive, and returns all that are. */
+    /** Records this instance's heartbeat, and returns all live instances. */
     public Set<String> join() throws SQLException {
         try (PreparedStatement join = connection.prepareStatement("""
                 INSERT INTO %s (instance, alive_until)
@@ -45,9 +45,10 @@ public final class ShardTable {
             join.executeUpdate();
         }
         Set<String> alive = new HashSet<>();
-        try (PreparedStatement others = connection.prepareStatement("""
+        try (PreparedStatement others =
+                connection.prepareStatement("""
                 WITH gone AS (DELETE FROM %1$s WHERE %2$s RETURNING instance)
-                SELECT instance FROM %1$s WHERE instance NOT IN (SELECT instance FROM gone)""".formatted(instances, isOver("alive_until")))) {
+                SELECT instance FROM %1$s WHERE instance NOT IN (SELECT instance FROM gone)""".formatted(instances, isExpired("alive_until")))) {
             others.setLong(1, lease.toMillis());
             try (ResultSet row = others.executeQuery()) {
                 while (row.next()) {
@@ -58,7 +59,7 @@ public final class ShardTable {
         return alive;
     }
 
-    /** Prolongs the leases of this instance and returns them. */
+    /** Renews this instance's leases and returns them. */
     public Set<Lease> renew() throws SQLException {
         try (PreparedStatement renew = connection.prepareStatement("""
                 UPDATE %s SET leased_until = clock_timestamp() + ? * interval '1 millisecond'
@@ -69,31 +70,34 @@ public final class ShardTable {
         }
     }
 
-    /** Takes shards that nobody has a lease on. */
-    public List<Lease> claim(int most) throws SQLException {
+    /** Acquires shards that have no valid lease. */
+    public List<Lease> claim(int limit) throws SQLException {
         try (PreparedStatement claim = connection.prepareStatement("""
                 UPDATE %1$s SET owner = ?, epoch = epoch + 1,
                     leased_until = clock_timestamp() + ? * interval '1 millisecond'
                 WHERE shard IN (SELECT shard FROM %1$s
                     WHERE owner IS NULL OR %2$s
                     ORDER BY shard LIMIT ? FOR UPDATE SKIP LOCKED)
-                RETURNING shard, epoch""".formatted(shards, isOver("leased_until")))) {
+                RETURNING shard, epoch""".formatted(shards, isExpired("leased_until")))) {
             claim.setString(1, instance);
             claim.setLong(2, lease.toMillis());
             claim.setLong(3, lease.toMillis());
-            claim.setInt(4, most);
+            claim.setInt(4, limit);
             return leases(claim);
         }
     }
 
-    /** Also when the server's clock was set back, as on a standby that was promoted: else the dead would live on for as long. */
-    private static String isOver(String time) {
+    /**
+     * A lease or heartbeat also expires if it ends implausibly far in the future. The clock has then moved back, as it
+     * can after a failover, and a dead instance would keep its shards until the clock caught up.
+     */
+    private static String isExpired(String time) {
         return """
                 (%1$s < clock_timestamp() OR %1$s > clock_timestamp()
                     + greatest(2 * ? * interval '1 millisecond', interval '1 minute'))""".formatted(time);
     }
 
-    /** Gives a shard back, unless somebody else has it by now. */
+    /** Releases a shard, unless another instance has acquired it since. */
     public static void release(Connection connection, TableName table, Lease lease) throws SQLException {
         try (PreparedStatement release =
                 connection.prepareStatement("""
@@ -104,7 +108,7 @@ public final class ShardTable {
         }
     }
 
-    /** This instance ends. */
+    /** Deregisters this instance. */
     public void leave() throws SQLException {
         try (PreparedStatement leave =
                 connection.prepareStatement("DELETE FROM %s WHERE instance = ?".formatted(instances))) {
@@ -113,7 +117,7 @@ public final class ShardTable {
         }
     }
 
-    /** The number of the last batch whose rows are marked; empty when the lease is over. */
+    /** The number of the last batch marked as published; empty if the lease was lost. */
     public static OptionalLong batch(Connection connection, TableName table, Lease lease) throws SQLException {
         try (PreparedStatement batch = connection.prepareStatement("SELECT batch FROM %s WHERE shard = ? AND epoch = ?"
                 .formatted(table.related("shard").sql()))) {

@@ -62,7 +62,7 @@ public record Statements(Connection connection, TableName table) {
                 privilege);
     }
 
-    /** One transaction, during which nobody can take the shard over. Fails if that has already happened. */
+    /** Runs a transaction during which no other instance can acquire the shard. Fails if the lease is already lost. */
     public <T> T fenced(Lease lease, Work<T> work) throws SQLException {
         connection.setAutoCommit(false);
         try {

@@ -1,4 +1,4 @@
-/** The relay's side of the database: leases, reading, marking, waking up. */
+/** The relay's database access: leases, reading and marking rows, retention and notifications. */
 @NullMarked
 package io.outboxcdc.relay.database;
 

@@ -15,7 +15,7 @@ public final class HoldChecks {
 
     private HoldChecks() {}
 
-    /** Why an instance must not start. */
+    /** Returns the reason why this instance must not start, if there is one. */
     public static Optional<String> atStart(Statements sql, OutboxLayout layout, boolean holding) throws SQLException {
         if (holding && !(sql.may("INSERT", "held") && LetterRows.isInstalled(sql))) {
             return Optional.of("HOLD_TABLES_MISSING: router.on.invalid.event=hold needs "
@@ -34,7 +34,9 @@ public final class HoldChecks {
         return !holding && sql.exists(HoldSql.ANY) ? Optional.of(REMAIN) : Optional.empty();
     }
 
-    /** For an instance that does not hold: it may get the shard from one that does. */
+    /**
+     * Fails if the shard has held events. An instance without {@code hold} can acquire a shard from one that uses it.
+     */
     public static void requireNone(Statements sql, int shards, int shard) throws SQLException {
         if (isReadable(sql) && sql.exists(HoldSql.ANY_OF_SHARD, shards, shard)) {
             throw new SQLException(REMAIN);

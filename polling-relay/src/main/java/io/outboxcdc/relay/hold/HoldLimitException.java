@@ -2,7 +2,7 @@ package io.outboxcdc.relay.hold;
 
 import java.sql.SQLException;
 
-/** A dead letter would hold one aggregate too many. */
+/** A dead letter would raise the number of held aggregates above {@code hold.max.aggregates}. */
 public final class HoldLimitException extends SQLException {
 
     private static final long serialVersionUID = 1;

@@ -3,12 +3,13 @@ package io.outboxcdc.relay.hold;
 import io.outboxcdc.relay.database.BatchQuery;
 
 /**
- * The statements of {@link Holds}. In the relay's entries, {@code place} is the event's first seq, and a letter's {@code added_step} is
- * the last decision that predates it. A queue can outgrow its statistics in seconds, so OFFSET 0 pins each lookup to the intended index.
+ * The statements of {@link Holds}. The relay's entries in {@code outbox_held} have an empty {@code slot_name}. Their
+ * {@code place} is the event's original seq, and a dead letter's {@code added_step} is the last operator decision that
+ * predates it. A queue can outgrow its statistics in seconds, so OFFSET 0 pins each lookup to the intended index.
  */
 final class HoldSql {
 
-    /** Not MD5, which a server in FIPS mode refuses. */
+    /** The hash that identifies a key's queue. It uses SHA-256, because a server in FIPS mode rejects MD5. */
     private static final String KEY = "left(encode(sha256(convert_to(event.aggregate_id, 'UTF8')), 'hex'), 32)::uuid";
 
     private static final String ENTRIES = "{outbox_held} WHERE slot_name = '' AND removed_step IS NULL";
@@ -16,7 +17,7 @@ final class HoldSql {
     /** Parameters: the number of shards, the shard. */
     private static final String OF_SHARD = "{outbox_shard_of}(aggregate_id, ?) = ?";
 
-    /** The rows of the ids in {@code given}, each with its entry if it has one. */
+    /** Joins the ids in {@code given} to their outbox rows and, where they exist, their queue entries. */
     private static final String EVENTS = """
             event AS MATERIALIZED (
                 SELECT given.*, event.*, (
@@ -27,7 +28,7 @@ final class HoldSql {
                     FROM {outbox} AS event WHERE id = given.id AND seq = given.seq OFFSET 0) AS event)
             """.formatted(KEY);
 
-    /** Creates or updates the entries in {@code wanted}. An existing entry keeps its place. */
+    /** Creates or updates the queue entries in {@code wanted}. An existing entry keeps its position. */
     private static final String STORE = """
             stored AS (
                 INSERT INTO {outbox_held} (slot_name, source_lsn, hold_key, aggregate_type, aggregate_id, place, event_id, reason, added_step)
@@ -51,7 +52,10 @@ final class HoldSql {
                 SELECT %s AS key FROM {outbox} AS event WHERE id = given.id AND seq = given.seq OFFSET 0) AS event
             WHERE NOT EXISTS (SELECT FROM %s AND hold_key = key OFFSET 0)""".formatted(KEY, ENTRIES);
 
-    /** Queues the given ids and seqs, and returns their keys. A row with the id and key of a letter replaces that letter. */
+    /**
+     * Queues the given rows, and returns their keys. A row with a dead letter's id and key is its redrive, and replaces
+     * it.
+     */
     static final String PARK = """
             WITH given AS (
                 UPDATE {outbox} SET published_at = 'infinity' WHERE ctid = ANY (ARRAY(
@@ -61,7 +65,7 @@ final class HoldSql {
             wanted AS (SELECT *, type AS held_type, NULL::text AS why, 0 AS step FROM event), %s
             SELECT DISTINCT key FROM wanted""".formatted(EVENTS, STORE);
 
-    /** Stores letters, and returns the keys that had no queue. */
+    /** Stores the entries of dead letters, and returns the keys that had no queue. */
     static final String HOLD = """
             WITH given AS (SELECT * FROM unnest(?::uuid[], ?::bigint[], ?::text[], ?::boolean[]) AS given (id, seq, why, any_type)), %s,
             wanted AS (
@@ -91,8 +95,9 @@ final class HoldSql {
             SELECT hold_key FROM latest""".formatted(DECIDED);
 
     /**
-     * The first entries of the given keys that no letter precedes. The recursion visits each aggregate type of a key once, without
-     * reading its queue. Further parameters: the row limit, the blocked types and ids, and the row limit twice more.
+     * The first entries of the given keys that no dead letter precedes. The recursion visits each aggregate type of a
+     * key once, without reading its queue. Further parameters: the row limit, the blocked types and ids, and the row
+     * limit twice more.
      */
     static final String READY = """
             SELECT ready.entry FROM unnest(?::uuid[]) AS due (key), LATERAL (

@@ -15,12 +15,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A shard's queues in {@code outbox_held}. While a key has entries, all its rows pass through its queue. A waiting row is parked outside
- * the polled index, with {@code published_at = 'infinity'}.
+ * A shard's queues in {@code outbox_held}. A queue contains a key's dead letters and their followers, the later events
+ * that wait for them. While a key has a queue, all its rows pass through it. A waiting row is parked outside the polled
+ * index, with {@code published_at = 'infinity'}.
  *
- * <p>A crash leaves nothing to undo. A follower's entry is deleted together with its mark, so an unpublished one is parked again in its
- * old place. A letter's entry is stored before Kafka commits; if Kafka does not, the row is read again and counts as its own redrive.
- * Not thread-safe.
+ * <p>A crash needs no cleanup. A follower's entry is deleted in the transaction that marks it as published, so an
+ * unpublished follower is parked again at its old position. A dead letter's entry is stored before Kafka commits; if
+ * that commit fails, the row is read again and treated as a redrive. Not thread-safe.
  */
 public final class Holds {
 
@@ -65,7 +66,7 @@ public final class Holds {
         if (!inUse) {
             return rows;
         }
-        // After the rows were read: a redrive under a new id commits its row and its decision together.
+        // Decisions must be read after the rows, because a redrive under a new id commits both together.
         while (sql.exists(HoldSql.DECIDED, shards, lease.shard())) {
             due.addAll(sql.fenced(lease, () -> sql.run(HoldSql.DECIDE, shards, lease.shard())));
         }
@@ -81,7 +82,7 @@ public final class Holds {
         return rows.stream().filter(row -> free.contains(row.id())).toList();
     }
 
-    /** Whether {@link #release} may have more. */
+    /** Whether {@link #release} may return more events. */
     public boolean isReleasing() {
         return !due.isEmpty();
     }
@@ -119,7 +120,7 @@ public final class Holds {
         });
     }
 
-    /** Stores the holds of letters that are about to be published, in the caller's fenced transaction. */
+    /** Stores the holds of dead letters that are about to be published. Call it inside {@link Statements#fenced}. */
     public void hold(List<Letter> letters) throws SQLException {
         List<Letter> holding =
                 letters.stream().filter(letter -> letter.holds().isPresent()).toList();
@@ -132,7 +133,7 @@ public final class Holds {
                 holding.stream().map(Letter::reason).toArray(String[]::new),
                 holding.stream().map(Letter::blamesType).toArray(Boolean[]::new));
         if (!newKeys.isEmpty()) {
-            // The shards share the limit.
+            // The limit applies to all shards together, so they check it one at a time.
             sql.run(
                     "SELECT pg_advisory_xact_lock(hashtext(?))",
                     sql.table().related("held").sql());

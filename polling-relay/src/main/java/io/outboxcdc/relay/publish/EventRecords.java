@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Events as Kafka gets them: by the router and the converters that the shipped connector has, so that both ways publish
- * the same. Thread-safe.
+ * Converts rows to Kafka records with the connector's router and converters, so that the relay and the connector
+ * publish the same records. Thread-safe.
  */
 public final class EventRecords {
 
@@ -39,10 +39,10 @@ public final class EventRecords {
     private final StringConverter headers = new StringConverter();
 
     /**
-     * For the rows of one table.
+     * Creates a converter for one table.
      *
-     * @param options the router's
-     * @throws org.apache.kafka.common.config.ConfigException if they are not good
+     * @param options the router's options
+     * @throws org.apache.kafka.common.config.ConfigException if they are invalid
      */
     public EventRecords(ChangeRecords changes, Map<String, String> options) {
         this.changes = changes;
@@ -50,7 +50,7 @@ public final class EventRecords {
         deadLetterTopic = settings.deadLetterTopic();
         Map<String, String> routing = new HashMap<>(options);
         if (settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD) {
-            // The relay holds by itself.
+            // The relay implements holds itself, and needs only the dead letters from the router.
             routing.put("on.invalid.event", "dead-letter");
         }
         router.configure(routing);
@@ -65,9 +65,9 @@ public final class EventRecords {
     }
 
     /**
-     * The event of a row, or its dead letter.
+     * Returns the row's event record, or its dead letter.
      *
-     * @throws RuntimeException if the router refuses the row and is told not to make dead letters
+     * @throws RuntimeException if the row is invalid and {@code on.invalid.event} is {@code fail}
      */
     public ProducerRecord<byte[], byte[]> of(EventRow row, Instant now) {
         if (!row.unfetched().isEmpty()) {
@@ -92,7 +92,10 @@ public final class EventRecords {
                 written);
     }
 
-    /** The row's dead letter, if its record is one. The router sends no event to that topic. */
+    /**
+     * Describes the record if it is a dead letter. The topic decides, since the router sends no event to the
+     * dead-letter topic.
+     */
     public Optional<Letter> letter(EventRow row, ProducerRecord<byte[], byte[]> record) {
         if (!record.topic().equals(deadLetterTopic)) {
             return Optional.empty();

@@ -12,35 +12,33 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the relay's Kafka clients are set to: the values of the shipped connector, others where they are given, and some
- * that no one may change.
+ * The settings of the relay's Kafka clients: the shipped connector's defaults, the user's overrides, and fixed values.
  *
- * @param given settings of the user
+ * @param given the user's settings
  */
 public record KafkaSettings(Map<String, String> given) {
 
-    /** Without these an event could be lost, repeated, late, or overtaken by a later one of its aggregate. */
+    /** Other values could lose, duplicate, delay or reorder events. */
     private static final Map<String, String> FIXED = Map.of(
             ProducerConfig.ACKS_CONFIG, "all",
             ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, "true",
-            // Whoever waits for more records would wait in vain: a batch is sent whole, and then waited for.
+            // Lingering only adds latency, because the relay sends a whole batch and then waits for it.
             ProducerConfig.LINGER_MS_CONFIG, "0",
-            // One at a time, as Connect's producers have it: with several, the first to a partition that was just made
-            // can be refused while the second is taken.
+            // As in Kafka Connect. With several requests in flight, a new partition can reject the first and accept the
+            // second.
             ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, "1");
 
-    private static final Map<String, String> USUAL = Map.of(
+    private static final Map<String, String> DEFAULTS = Map.of(
             ProducerConfig.COMPRESSION_TYPE_CONFIG, "lz4",
             ProducerConfig.BATCH_SIZE_CONFIG, "262144",
             ProducerConfig.MAX_REQUEST_SIZE_CONFIG, "1048576",
             ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, "10000");
 
-    /** Copies the settings. */
     public KafkaSettings {
         given = Map.copyOf(given);
     }
 
-    /** The settings that are not the user's. */
+    /** The settings that the user must not set. */
     public static Set<String> reserved() {
         Set<String> reserved = new TreeSet<>(FIXED.keySet());
         reserved.addAll(Set.of(
@@ -51,7 +49,7 @@ public record KafkaSettings(Map<String, String> given) {
     }
 
     Map<String, Object> producer(String transactionalId) {
-        Map<String, Object> settings = new TreeMap<>(USUAL);
+        Map<String, Object> settings = new TreeMap<>(DEFAULTS);
         settings.putAll(given);
         settings.putAll(FIXED);
         settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
@@ -59,7 +57,7 @@ public record KafkaSettings(Map<String, String> given) {
         return settings;
     }
 
-    /** After so long Kafka ends a transaction by itself. */
+    /** The time after which Kafka aborts an open transaction. */
     Duration transactionTimeout() {
         Object millis = producer("").get(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG);
         return Duration.ofMillis(Long.parseLong(String.valueOf(millis)));
@@ -70,7 +68,7 @@ public record KafkaSettings(Map<String, String> given) {
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         settings.put(ConsumerConfig.CLIENT_ID_CONFIG, group);
         settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false");
-        // An offset of a transaction that is still being completed is waited for.
+        // Waits for the offset of a transaction that is still completing.
         settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         return settings;
     }

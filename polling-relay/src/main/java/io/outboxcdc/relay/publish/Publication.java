@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Kafka's side of one shard while one instance has it. Making one fences every earlier one, so what the note says after
- * that is final until {@link #publish} is called. Not thread-safe.
+ * One owner's Kafka session for a shard. Creating it fences all earlier sessions, so the last {@link BatchNote} cannot
+ * change until {@link #publish} is called. Not thread-safe.
  */
 public final class Publication implements AutoCloseable {
 
@@ -26,18 +26,18 @@ public final class Publication implements AutoCloseable {
     private final Optional<BatchNote> lastNote;
 
     /**
-     * Takes over.
+     * Fences the previous owner, and reads the note of its last batch.
      *
-     * @param name     of the relay: the same for all instances of one database, and for no other
-     * @param position the topic that notes belong to; it has to exist
-     * @throws KafkaException if Kafka does not answer or does not let us
+     * @param name the relay's name, shared by the instances of one outbox and unique to it
+     * @param position the existing topic whose committed offsets carry the notes
+     * @throws KafkaException if Kafka is unavailable or denies access
      */
     public Publication(KafkaSettings settings, String name, int shard, String position) {
         String id = name + "-relay-" + shard;
         this.position = new TopicPartition(position, 0);
         this.producer = new ShardProducer(
                 settings.producer(id), settings.transactionTimeout().multipliedBy(2));
-        // Only now: until here a predecessor could still have committed.
+        // The note is read after fencing, because the previous owner could commit until then.
         try (KafkaConsumer<byte[], byte[]> consumer =
                 new KafkaConsumer<>(settings.consumer(id), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             this.group = consumer.groupMetadata();
@@ -50,16 +50,16 @@ public final class Publication implements AutoCloseable {
         }
     }
 
-    /** The note of the last batch that was published before this began. */
+    /** The note of the last batch that was published before this session. */
     public Optional<BatchNote> lastNote() {
         return lastNote;
     }
 
     /**
-     * Publishes all of the records and the note, or none.
+     * Publishes the records and the note in one transaction.
      *
-     * @return what Kafka has against which record, by its place; empty when everything is committed
-     * @throws KafkaException if it failed for another reason; whether it is committed is then not known
+     * @return the errors of rejected records by their index; empty if the transaction committed
+     * @throws KafkaException on any other failure, after which the outcome is unknown
      */
     public Map<Integer, Exception> publish(List<ProducerRecord<byte[], byte[]>> records, BatchNote note) {
         return producer.publish(records, Map.of(position, new OffsetAndMetadata(0, note.text())), group);

@@ -18,10 +18,10 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 import java.util.List;
 
-/** Tells what Kafka has against one record from what it has against the producer, or what only the moment is to blame for. */
+/** Distinguishes Kafka's rejection of a record from producer failures and transient errors. */
 public final class Refusals {
 
-    private static final List<Class<? extends ApiException>> OF_THE_PRODUCER = List.of(
+    private static final List<Class<? extends ApiException>> PRODUCER_ERRORS = List.of(
             ProducerFencedException.class,
             InvalidProducerEpochException.class,
             InvalidPidMappingException.class,
@@ -35,8 +35,8 @@ public final class Refusals {
     private Refusals() {}
 
     /**
-     * Whether it is this record that Kafka does not take, such as one that is too large for its topic. When one topic of a
-     * transaction is forbidden, the client lets the records to all others fail with the same exception.
+     * Whether Kafka rejected the record itself, for example as too large. An authorization error counts only for the
+     * denied topic, because the client fails all records of the transaction with it.
      */
     static boolean isOfRecord(Throwable failure, String topic) {
         if (failure instanceof TopicAuthorizationException denied) {
@@ -49,12 +49,12 @@ public final class Refusals {
         return failure instanceof ApiException
                 && !(failure instanceof RetriableException)
                 && !(failure instanceof AuthorizationException)
-                && OF_THE_PRODUCER.stream().noneMatch(type -> type.isInstance(failure));
+                && PRODUCER_ERRORS.stream().noneMatch(type -> type.isInstance(failure));
     }
 
     /**
-     * Whether it is surely this record that is refused. Records to one partition travel together, and when one is too
-     * large for its topic, all of them are refused.
+     * Whether the error certainly applies to this record. Other errors, such as an exceeded size limit, fail every
+     * record in the same partition's batch.
      */
     public static boolean isOfRecordAlone(Throwable failure) {
         return failure instanceof TopicAuthorizationException || failure instanceof InvalidTopicException;

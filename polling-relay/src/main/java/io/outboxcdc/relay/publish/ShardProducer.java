@@ -22,27 +22,30 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Publishes the batches of one shard, each in one transaction together with its note. Making one fences whoever had the
- * shard before, and ends what that one left open. Not thread-safe.
+ * Publishes each batch of a shard in one transaction with its note. Creating the producer fences the shard's previous
+ * owner and ends its open transaction. Not thread-safe.
  */
 final class ShardProducer implements AutoCloseable {
 
-    /** Each waits for {@code max.block.ms}; after that the shard is begun anew, and the note tells what became of it. */
+    /**
+     * Each commit attempt waits for {@code max.block.ms}. After the last, the shard restarts and learns the outcome
+     * from the batch's note.
+     */
     private static final int COMMIT_TRIES = 3;
 
     private static final Duration CLOSE = Duration.ofSeconds(5);
 
     private final KafkaProducer<byte[], byte[]> producer;
-    private final Duration patience;
+    private final Duration sendTimeout;
 
     /**
-     * Begins.
+     * Creates the producer and initializes its transactions.
      *
-     * @param patience after so long without an answer a batch is given up; longer than Kafka leaves a transaction open
-     * @throws KafkaException if Kafka does not answer or does not let us
+     * @param sendTimeout how long to wait for a batch's acknowledgements; must exceed the transaction timeout
+     * @throws KafkaException if Kafka is unavailable or denies access
      */
-    ShardProducer(Map<String, Object> settings, Duration patience) {
-        this.patience = patience;
+    ShardProducer(Map<String, Object> settings, Duration sendTimeout) {
+        this.sendTimeout = sendTimeout;
         this.producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
         try {
             producer.initTransactions();
@@ -53,10 +56,10 @@ final class ShardProducer implements AutoCloseable {
     }
 
     /**
-     * Publishes all of the records and the offset, or none.
+     * Publishes the records and the offset in one transaction.
      *
-     * @return what Kafka has against which record, by its place; empty when everything is committed
-     * @throws KafkaException if it failed for another reason; whether it is committed is then not known
+     * @return the errors of rejected records by their index; empty if the transaction committed
+     * @throws KafkaException on any other failure, after which the outcome is unknown
      */
     Map<Integer, Exception> publish(
             List<ProducerRecord<byte[], byte[]>> records,
@@ -72,8 +75,8 @@ final class ShardProducer implements AutoCloseable {
                     stopAtTimeout(future);
                 }
             }
-            // Before the commit is asked for: see docs/concepts/design-choices.md#kafka-transactions on commits that
-            // overtake records.
+            // Waits before committing, because a commit can overtake its records. See
+            // docs/concepts/design-choices.md#kafka-transactions.
             awaitAll(sent);
             if (refusals(records, sent).isEmpty()) {
                 producer.sendOffsetsToTransaction(offset, group);
@@ -94,7 +97,7 @@ final class ShardProducer implements AutoCloseable {
         return refusals(records, sent);
     }
 
-    /** The next record to a topic that is not there would wait just as long, and so would each one after it. */
+    /** Fails the batch at the first timeout, because every further send to a missing topic would block just as long. */
     private static void stopAtTimeout(Future<RecordMetadata> done) {
         try {
             done.get();
@@ -108,25 +111,26 @@ final class ShardProducer implements AutoCloseable {
     }
 
     /**
-     * Waits until each record is taken or refused. Not by {@code flush()}, which waits for ever when a topic of the transaction was
-     * deleted: KAFKA-20077.
+     * Waits until each record is acknowledged or rejected. {@code flush()} would hang if a topic of the transaction was
+     * deleted (KAFKA-20077).
      */
     private void awaitAll(List<Future<RecordMetadata>> sent) {
-        long end = System.nanoTime() + patience.toNanos();
+        long end = System.nanoTime() + sendTimeout.toNanos();
         for (Future<RecordMetadata> each : sent) {
             try {
                 each.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
             } catch (ExecutionException e) {
-                // It is done; what became of it is asked when all of them are.
+                // The caller collects the errors once all sends have completed.
             } catch (java.util.concurrent.TimeoutException e) {
-                throw new UnansweredException("Kafka has not accepted a batch for " + patience.toSeconds() + " s", e);
+                throw new UnknownOutcomeException(
+                        "Kafka has not accepted a batch for " + sendTimeout.toSeconds() + " s", e);
             } catch (InterruptedException e) {
                 throw new InterruptException(e);
             }
         }
     }
 
-    /** A commit whose answer did not come is asked for again, which Kafka allows. */
+    /** Retries a commit that timed out, which Kafka allows. */
     private void commit() {
         for (int tries = 1; ; tries++) {
             try {
@@ -134,7 +138,7 @@ final class ShardProducer implements AutoCloseable {
                 return;
             } catch (TimeoutException e) {
                 if (tries == COMMIT_TRIES) {
-                    throw new UnansweredException(
+                    throw new UnknownOutcomeException(
                             "The outcome of a Kafka transaction is unknown: " + e.getMessage(), e);
                 }
             }
@@ -142,7 +146,7 @@ final class ShardProducer implements AutoCloseable {
     }
 
     private void abort(KafkaException cause) {
-        if (cause instanceof UnansweredException) {
+        if (cause instanceof UnknownOutcomeException) {
             throw cause;
         }
         try {
@@ -153,7 +157,7 @@ final class ShardProducer implements AutoCloseable {
         }
     }
 
-    /** Those that are done and were not taken; every record is done once it was waited for, or the transaction aborted. */
+    /** The errors of rejected records by index. Call it after waiting or aborting, when every send has completed. */
     private static Map<Integer, Exception> refusals(
             List<ProducerRecord<byte[], byte[]>> records, List<Future<RecordMetadata>> sent) {
         Map<Integer, Exception> refusals = new TreeMap<>();
@@ -177,12 +181,15 @@ final class ShardProducer implements AutoCloseable {
         producer.close(CLOSE);
     }
 
-    /** Nobody may guess, and an abort would wait just as long: the next session ends the transaction and asks the note. */
-    private static final class UnansweredException extends KafkaException {
+    /**
+     * Kafka did not respond, so the outcome is unknown, and an abort would time out too. The next session ends the
+     * transaction and learns the outcome from the batch's note.
+     */
+    private static final class UnknownOutcomeException extends KafkaException {
 
         private static final long serialVersionUID = 1;
 
-        UnansweredException(String message, Exception cause) {
+        UnknownOutcomeException(String message, Exception cause) {
             super(message, cause);
         }
     }

@@ -22,15 +22,15 @@ import java.util.concurrent.ExecutionException;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The topics that events go to, made as the shipped connector's {@code topic.creation.*} makes them. A topic that is not
- * there is found out here, since the producer would wait a minute for it. Thread-safe.
+ * Checks that topics exist, and creates them as the shipped connector's {@code topic.creation.*} settings do. Without
+ * this check, the producer would block for a minute on a missing topic. Thread-safe.
  */
 public final class Topics {
 
-    /** So long a problem is taken for unchanged: thousands of events may be meant for a topic that is not there. */
-    private static final long REMEMBERED_NANOS = Duration.ofSeconds(1).toNanos();
+    /** How long a problem is cached, since thousands of events can target the same missing topic. */
+    private static final long CACHE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private static final Map<String, String> KEPT_FOR_EVER = Map.of(
+    private static final Map<String, String> UNLIMITED_RETENTION = Map.of(
             TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE,
             TopicConfig.RETENTION_MS_CONFIG, "-1",
             TopicConfig.RETENTION_BYTES_CONFIG, "-1");
@@ -39,65 +39,65 @@ public final class Topics {
     private final boolean create;
     private final Map<String, NewTopic> special;
     private final Map<String, Integer> partitions = new ConcurrentHashMap<>();
-    private final Map<Place, Answer> problems = new ConcurrentHashMap<>();
+    private final Map<Destination, CachedProblem> problems = new ConcurrentHashMap<>();
 
-    private record Place(String topic, @Nullable Integer partition) {}
+    private record Destination(String topic, @Nullable Integer partition) {}
 
-    private record Answer(Optional<String> problem, long nanoTime) {}
+    private record CachedProblem(Optional<String> problem, long nanoTime) {}
 
     /**
-     * Asks over this client.
+     * Creates an instance that uses this admin client.
      *
-     * @param create     whether topics are made that are not there
-     * @param deadLetter the topic of dead letters: one partition, kept for ever
-     * @param position   the topic that notes of batches belong to: one partition, always empty
+     * @param create whether to create missing topics
+     * @param deadLetter the dead-letter topic, created with one partition and unlimited retention
+     * @param position the empty topic whose offsets carry the batch notes, created with one partition
      */
     public Topics(Admin admin, boolean create, String deadLetter, String position) {
         this.admin = admin;
         this.create = create;
         this.special = Map.of(
                 deadLetter,
-                new NewTopic(deadLetter, Optional.of(1), Optional.empty()).configs(KEPT_FOR_EVER),
+                new NewTopic(deadLetter, Optional.of(1), Optional.empty()).configs(UNLIMITED_RETENTION),
                 position,
                 new NewTopic(position, Optional.of(1), Optional.empty()));
     }
 
     /**
-     * Sees to it that a topic is there.
+     * Checks a record's destination, and creates the topic if that is needed and allowed.
      *
-     * @param partition the one that is wanted, if a certain one is
-     * @return what is against it; empty when the record can be sent
-     * @throws KafkaException if Kafka does not answer
+     * @param partition the record's explicit partition, if any
+     * @return why the record cannot be sent; empty if it can
+     * @throws KafkaException if Kafka is unavailable
      */
     public Optional<String> problem(String topic, @Nullable Integer partition) {
         Integer known = partitions.get(topic);
         if (known != null && (partition == null || partition < known)) {
             return Optional.empty();
         }
-        Place place = new Place(topic, partition);
-        Answer last = problems.get(place);
-        if (last != null && System.nanoTime() - last.nanoTime() < REMEMBERED_NANOS) {
+        Destination destination = new Destination(topic, partition);
+        CachedProblem last = problems.get(destination);
+        if (last != null && System.nanoTime() - last.nanoTime() < CACHE_NANOS) {
             return last.problem();
         }
-        Optional<String> problem = look(topic, partition);
+        Optional<String> problem = check(topic, partition);
         if (problem.isPresent()) {
-            problems.put(place, new Answer(problem, System.nanoTime()));
+            problems.put(destination, new CachedProblem(problem, System.nanoTime()));
         } else {
-            problems.remove(place);
+            problems.remove(destination);
         }
         return problem;
     }
 
     /**
-     * Has every topic looked for again. To be called when Kafka did not take a batch: somebody may have deleted a topic, and the
-     * producer would wait for it, time and again.
+     * Clears the cache. Call it after a failed batch: if a topic was deleted, the producer would otherwise block on it
+     * at every retry.
      */
     public void forget() {
         partitions.clear();
         problems.clear();
     }
 
-    private Optional<String> look(String topic, @Nullable Integer partition) {
+    private Optional<String> check(String topic, @Nullable Integer partition) {
         try {
             OptionalInt found = describe(topic);
             if (found.isEmpty()) {

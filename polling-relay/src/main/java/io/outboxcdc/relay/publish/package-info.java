@@ -1,4 +1,4 @@
-/** The relay's side of Kafka: the router, topics, and transactions. */
+/** Publishes to Kafka: routing, topic creation and transactions. */
 @NullMarked
 package io.outboxcdc.relay.publish;
 

@@ -28,7 +28,7 @@ public final class Counts {
         of(gauge).set(value);
     }
 
-    /** The value now. */
+    /** The metric's current value. */
     public long get(RelayMetric metric) {
         return of(metric).get();
     }

@@ -14,9 +14,9 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 
 /**
- * What the relay shows: its metrics and its health.
+ * The relay's HTTP endpoints for metrics and health.
  *
- * @param readinessProblem empty when the relay is ready
+ * @param readinessProblem supplies an empty text if the relay is ready
  */
 public record Pages(Counts counts, Supplier<String> readinessProblem) implements ReadOnlyServer.Site {
 

@@ -2,7 +2,7 @@ package io.outboxcdc.relay.serve;
 
 import java.util.Locale;
 
-/** What the relay counts. The name in Prometheus is {@code outbox_relay_} and the constant in lower case. */
+/** The relay's metrics. The Prometheus name is {@code outbox_relay_} followed by the constant in lower case. */
 public enum RelayMetric {
     PUBLISHED(Kind.COUNTER, "Events published, including dead letters"),
     DEAD_LETTERS(Kind.COUNTER, "Events published as dead letters"),
@@ -15,7 +15,7 @@ public enum RelayMetric {
     BLOCKED_AGGREGATES(Kind.GAUGE, "Aggregates in this instance's shards that are blocked by a failed event"),
     LAG_SECONDS(Kind.GAUGE, "Age of the oldest unpublished event in this instance's shards; 0 if none");
 
-    /** How a metric behaves. */
+    /** The Prometheus metric type. */
     public enum Kind {
         GAUGE,
         COUNTER
@@ -29,22 +29,21 @@ public enum RelayMetric {
         this.help = help;
     }
 
-    /** How it behaves. */
     public Kind kind() {
         return kind;
     }
 
-    /** What it says, in one sentence. */
+    /** The metric's one-sentence description. */
     public String help() {
         return help;
     }
 
-    /** Its name without the suffix that counters have. */
+    /** The name without a counter's {@code _total} suffix. */
     public String baseName() {
         return "outbox_relay_" + name().toLowerCase(Locale.ROOT);
     }
 
-    /** Its name in a query. */
+    /** The name as used in PromQL. */
     public String queryName() {
         return baseName() + (kind == Kind.COUNTER ? "_total" : "");
     }

@@ -1,4 +1,4 @@
-/** What the relay counts, and where that is shown. */
+/** The relay's metrics and HTTP endpoints. */
 @NullMarked
 package io.outboxcdc.relay.serve;
 

@@ -20,12 +20,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Events that go into one transaction, and those that cannot. When one cannot, the later ones of its aggregate are left
- * out too, since they must not pass it. Not thread-safe.
+ * The events of one poll, divided into publishable and failed ones. After a failed event, the later events of its
+ * aggregate are omitted to keep their order. Not thread-safe.
  */
 final class Batch {
 
-    /** Events of one transaction with their records, each in the same place. */
+    /** The events of one Kafka transaction. {@code rows} and {@code records} correspond by index. */
     record Part(List<EventRow> rows, List<ProducerRecord<byte[], byte[]>> records, List<Letter> letters) {}
 
     private final List<EventRow> rows = new ArrayList<>();
@@ -36,7 +36,9 @@ final class Batch {
 
     private Batch() {}
 
-    /** If {@code holding}, the followers of a dead letter are left out too. The next poll queues them. */
+    /**
+     * If {@code holding}, also omits the events that follow a dead letter in its aggregate. The next poll queues them.
+     */
     static Batch of(List<EventRow> next, EventRecords records, Topics topics, Instant now, boolean holding) {
         Set<AggregateKey> held = new HashSet<>();
         Batch batch = new Batch();
@@ -54,15 +56,15 @@ final class Batch {
         return batch;
     }
 
-    private void add(EventRow row, EventRecords made, Topics topics, Instant now) {
+    private void add(EventRow row, EventRecords converter, Topics topics, Instant now) {
         ProducerRecord<byte[], byte[]> record;
         try {
-            record = made.of(row, now);
+            record = converter.of(row, now);
         } catch (RuntimeException e) {
             fail(row, String.valueOf(e.getMessage()));
             return;
         }
-        made.letter(row, record).ifPresent(letter -> letters.put(row.seq(), letter));
+        converter.letter(row, record).ifPresent(letter -> letters.put(row.seq(), letter));
         Optional<String> problem = topics.problem(record.topic(), record.partition());
         if (problem.isPresent()) {
             fail(row, problem.get());
@@ -92,13 +94,13 @@ final class Batch {
                         .toList());
     }
 
-    /** Takes out the first events. */
+    /** Removes the leading events after they were published. */
     void remove(Part published) {
         rows.subList(0, published.rows().size()).clear();
         records.subList(0, published.records().size()).clear();
     }
 
-    /** Takes out what Kafka refused, by its place, and what is behind it; what is before it in its aggregate stays. */
+    /** Removes the events that Kafka rejected, given by index, and the later events of their aggregates. */
     void leaveOut(Map<Integer, Exception> refused) {
         List<EventRow> allRows = List.copyOf(rows);
         List<ProducerRecord<byte[], byte[]>> allRecords = List.copyOf(records);
@@ -124,7 +126,7 @@ final class Batch {
                 .toList();
     }
 
-    /** The events that failed, with what is against them. */
+    /** The failed events, each with its reason. */
     Map<EventRow, String> failures() {
         return Collections.unmodifiableMap(failures);
     }

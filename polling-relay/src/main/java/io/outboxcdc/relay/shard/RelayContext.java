@@ -12,9 +12,9 @@ import java.time.Clock;
 import java.util.Map;
 
 /**
- * What all shards of an instance share.
+ * The state that all shards of an instance share.
  *
- * @param layout as it was when the instance was started: columns may have other types by now
+ * @param layout the layout at startup; column types may have changed since
  */
 public record RelayContext(
         Configuration configuration, OutboxLayout layout, Topics topics, Counts counts, Clock clock) {
@@ -23,7 +23,7 @@ public record RelayContext(
         return layout.table();
     }
 
-    /** For the rows of an outbox with this layout. */
+    /** Creates the record converter for an outbox with this layout. */
     public static EventRecords records(Configuration configuration, OutboxLayout layout, Map<String, String> router) {
         return new EventRecords(
                 new ChangeRecords(layout.columns(), configuration.sourceName(), layout.database(), layout.table()),

@@ -15,7 +15,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The database's side of each batch, before and after Kafka commits it. Not thread-safe. */
+/** Records each batch in the database, before and after Kafka commits it. Not thread-safe. */
 final class ShardProgress {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardProgress.class);
@@ -37,7 +37,10 @@ final class ShardProgress {
         this.number = number;
     }
 
-    /** Records the batch's dead letters, because its note cannot tell a successor which they were. */
+    /**
+     * Creates the batch's note. It stores the dead letters first, because the note does not identify them to the
+     * shard's next owner.
+     */
     BatchNote prepare(Batch.Part part, boolean holding) throws SQLException {
         BatchNote note = BatchNote.of(number + 1, part.rows());
         List<Letter> letters = part.letters();
@@ -53,7 +56,10 @@ final class ShardProgress {
         });
     }
 
-    /** A letter that Kafka refused blocks only its own aggregate type, which may be the wrong one. */
+    /**
+     * Stores the holds of dead letters that Kafka rejected. The retry backoff alone blocks only the row's own aggregate
+     * type, which may be the invalid value.
+     */
     void holdUnpublished(List<Letter> letters) throws SQLException {
         if (!letters.isEmpty()) {
             sql.fenced(lease, () -> {
@@ -73,7 +79,9 @@ final class ShardProgress {
         number = note.number();
     }
 
-    /** Marks Kafka's last batch if the previous session did not, and returns how many events that were. */
+    /**
+     * Marks Kafka's last batch as published if the previous session did not, and returns the number of marked events.
+     */
     int recover(BatchNote note) throws SQLException {
         if (note.number() == number) {
             return 0;
@@ -87,7 +95,7 @@ final class ShardProgress {
             }
         }
         if (!isAt(number)) {
-            // Published with this number again, what comes next would look as if it were marked.
+            // Continuing would reuse a batch number, and the next batch would appear to be marked already.
             throw new SQLException("The previous session has just marked its last batch");
         }
         LOG.warn(

@@ -4,11 +4,11 @@ import io.outboxcdc.relay.config.Configuration;
 import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.BatchNote;
 import io.outboxcdc.relay.core.EventRow;
+import io.outboxcdc.relay.database.IdleLock;
 import io.outboxcdc.relay.database.Lease;
 import io.outboxcdc.relay.database.OutboxLayout;
 import io.outboxcdc.relay.database.ShardRows;
 import io.outboxcdc.relay.database.ShardTable;
-import io.outboxcdc.relay.database.Sleep;
 import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.relay.hold.HoldChecks;
 import io.outboxcdc.relay.hold.HoldLimitException;
@@ -35,15 +35,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * One shard, from taking it over to the first failure of database or Kafka. Each event is published once, however many
- * sessions of however many instances there are:
+ * Publishes one shard, from its acquisition until the first database or Kafka failure. These steps publish each event
+ * once, across all sessions and instances:
  *
  * <ol>
- *   <li>Kafka lets only the session that began last commit. What an earlier one had open is aborted when it begins.
- *   <li>It then reads the note of the last batch, which was committed together with that batch. When its number is the one
- *       after the last that is marked in the database, its events are marked now.
- *   <li>Only then are events read: those that are not marked. So none of them is in any batch before.
- *   <li>Events are marked only after Kafka has said that their batch is committed.
+ *   <li>A new session fences the earlier ones, and Kafka aborts their open transaction.
+ *   <li>It reads the {@link BatchNote} that was committed with the last batch. If that batch directly follows the last
+ *       one marked in the database, it marks the batch's events as published.
+ *   <li>Only then does it read unmarked events, so none of them is part of an earlier batch.
+ *   <li>It marks events only after Kafka has confirmed their commit.
  * </ol>
  *
  * <p>Not thread-safe.
@@ -52,8 +52,8 @@ final class ShardSession implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardSession.class);
 
-    /** Of one batch and one cause: where a topic is missing, thousands of events may say so. */
-    private static final int MOST_TOLD = 10;
+    /** Limits the log lines per batch and cause, since a missing topic can fail thousands of events. */
+    private static final int MAX_LOGGED = 10;
 
     private final RelayContext context;
     private final BlockedAggregates blocked;
@@ -61,7 +61,7 @@ final class ShardSession implements AutoCloseable {
     private final ShardRows rows;
     private final EventRecords records;
     private final Publication publication;
-    private final Sleep sleep;
+    private final IdleLock idleLock;
     private final boolean holding;
     private final Holds holds;
     private final ShardProgress progress;
@@ -83,13 +83,13 @@ final class ShardSession implements AutoCloseable {
         this.records = RelayContext.records(
                 context.configuration(), layout, context.configuration().router());
         this.publication = publication;
-        this.sleep = new Sleep(connection, context.table(), shard);
+        this.idleLock = new IdleLock(connection, context.table(), shard);
         Statements sql = new Statements(connection, context.table());
         OptionalInt holdLimit = context.configuration().holdLimit();
         this.holding = holdLimit.isPresent();
         this.holds = new Holds(sql, lease, layout.shards(), holdLimit.orElse(0));
         this.progress = new ShardProgress(sql, lease, rows, holds, marked);
-        // A process that freezes in a fenced transaction would keep others from taking the shard.
+        // A process that froze while it locked the shard's row would keep other instances from acquiring the shard.
         sql.run("SET idle_in_transaction_session_timeout = "
                 + context.configuration().lease().toMillis());
         if (holding) {
@@ -100,10 +100,10 @@ final class ShardSession implements AutoCloseable {
     }
 
     /**
-     * Takes a shard over.
+     * Opens a session for a leased shard.
      *
-     * @return empty when the lease is over; then nobody is fenced
-     * @throws KafkaException if Kafka does not answer
+     * @return empty if the lease was lost; that is checked first, to avoid fencing the new owner
+     * @throws KafkaException if Kafka is unavailable
      */
     static Optional<ShardSession> open(RelayContext context, Lease lease, BlockedAggregates blocked)
             throws SQLException {
@@ -138,7 +138,7 @@ final class ShardSession implements AutoCloseable {
             }
             ShardSession session =
                     new ShardSession(context, lease, blocked, connection, layout, publication, marked.getAsLong());
-            session.sleep.endWhenSilentFor(silence(configuration));
+            session.idleLock.setIdleTimeout(idleTimeout(configuration));
             Optional<BatchNote> last = publication.lastNote();
             if (last.isPresent()) {
                 context.counts().add(RelayMetric.RECOVERED, session.progress.recover(last.get()));
@@ -150,7 +150,7 @@ final class ShardSession implements AutoCloseable {
         }
     }
 
-    /** As it is now: a column that was altered would be read as what it was. */
+    /** Rereads the layout, so that an altered column is not read with its former type. */
     private static OutboxLayout layout(RelayContext context, Connection connection) throws SQLException {
         List<String> problems = new ArrayList<>();
         OutboxLayout layout = OutboxLayout.read(
@@ -162,27 +162,29 @@ final class ShardSession implements AutoCloseable {
         return layout;
     }
 
-    /** Longer than the pauses between two looks, and than it takes others to have the shard. */
-    private static Duration silence(Configuration configuration) {
+    /**
+     * The idle timeout of the database session. It exceeds both the poll interval and the time that a takeover needs.
+     */
+    private static Duration idleTimeout(Configuration configuration) {
         return configuration.lease().plus(configuration.pauses().longestPoll()).multipliedBy(3);
     }
 
     /**
      * Publishes the next events.
      *
-     * @return how many there were, those that could not be published among them
-     * @throws KafkaException if Kafka failed: the session is over
-     * @throws SQLException if the database failed: the session is over
+     * @return the number of events read, including those that could not be published
+     * @throws KafkaException if Kafka failed; close the session
+     * @throws SQLException if the database failed; close the session
      */
     int publishNext() throws SQLException {
-        Configuration.Batches most = context.configuration().batches();
+        Configuration.Batches limit = context.configuration().batches();
         Instant now = context.clock().instant();
         Set<AggregateKey> waiting = blocked.at(now);
-        List<EventRow> next = rows.read(waiting, most.mostRows(), most.mostBytes(), records.fetchLimit());
+        List<EventRow> next = rows.read(waiting, limit.mostRows(), limit.mostBytes(), records.fetchLimit());
         List<EventRow> free = holds.admit(next);
         int released = publish(
                 holds.release(
-                        waiting, most.mostRows(), ids -> rows.readByIds(ids, most.mostBytes(), records.fetchLimit())),
+                        waiting, limit.mostRows(), ids -> rows.readByIds(ids, limit.mostBytes(), records.fetchLimit())),
                 now);
         publish(free, now);
         return Math.max(next.size() + released, holds.isReleasing() ? 1 : 0);
@@ -198,18 +200,20 @@ final class ShardSession implements AutoCloseable {
         return next.size();
     }
 
-    /** In one transaction, unless something is refused and it has to be found out what. */
+    /**
+     * Publishes the batch in one transaction. If Kafka rejects records, it halves the batch until it finds the cause.
+     */
     private void publish(Batch batch) throws SQLException {
-        int most = batch.size();
+        int limit = batch.size();
         while (!batch.isEmpty()) {
-            Batch.Part part = batch.first(most);
+            Batch.Part part = batch.first(limit);
             BatchNote note;
             try {
                 note = progress.prepare(part, holding);
             } catch (HoldLimitException e) {
-                // Everything before the letter that exceeds the limit is still published.
-                most = part.rows().size() / 2;
-                if (most == 0) {
+                // The events before the dead letter that exceeds the limit are still published.
+                limit = part.rows().size() / 2;
+                if (limit == 0) {
                     throw e;
                 }
                 continue;
@@ -219,21 +223,21 @@ final class ShardSession implements AutoCloseable {
                 progress.mark(note);
                 count(part);
                 batch.remove(part);
-                most = part.rows().size() * 2;
+                limit = part.rows().size() * 2;
             } else if (refused.size() == 1 || refused.values().stream().allMatch(Refusals::isOfRecordAlone)) {
                 batch.leaveOut(refused);
             } else {
-                most = part.rows().size() / 2;
+                limit = part.rows().size() / 2;
             }
         }
     }
 
-    /** Whether writers call when there is something. */
-    Sleep sleep() {
-        return sleep;
+    /** The lock that asks writers to notify this shard. */
+    IdleLock idleLock() {
+        return idleLock;
     }
 
-    /** How many aggregates wait behind an event that failed. */
+    /** The number of aggregates that are blocked by a failed event. */
     int blockedAggregates() {
         return blocked.at(context.clock().instant()).size();
     }
@@ -251,11 +255,11 @@ final class ShardSession implements AutoCloseable {
         rows.countAttempt(failures.keySet().stream().map(EventRow::seq).toList());
         context.counts().add(RelayMetric.FAILED_ATTEMPTS, failures.size());
         Instant now = context.clock().instant();
-        Map<String, Integer> told = new HashMap<>();
+        Map<String, Integer> countsByCause = new HashMap<>();
         failures.forEach((row, why) -> {
             AggregateKey aggregate = row.aggregate();
             blocked.block(aggregate, row.attempts() + 1, now);
-            if (told.merge(why, 1, Integer::sum) <= MOST_TOLD) {
+            if (countsByCause.merge(why, 1, Integer::sum) <= MAX_LOGGED) {
                 LOG.warn(
                         "Event {} of aggregate type {} was not published, attempt {}; its aggregate is blocked: {}",
                         row.id(),
@@ -264,11 +268,11 @@ final class ShardSession implements AutoCloseable {
                         why);
             }
         });
-        told.forEach((why, events) -> {
-            if (events > MOST_TOLD) {
+        countsByCause.forEach((why, events) -> {
+            if (events > MAX_LOGGED) {
                 LOG.warn(
                         "{} more events were not published, and their aggregates are blocked: {}",
-                        events - MOST_TOLD,
+                        events - MAX_LOGGED,
                         why);
             }
         });

@@ -1,9 +1,9 @@
 package io.outboxcdc.relay.shard;
 
 import io.outboxcdc.relay.config.Configuration;
+import io.outboxcdc.relay.database.IdleLock;
 import io.outboxcdc.relay.database.Lease;
 import io.outboxcdc.relay.database.ShardTable;
-import io.outboxcdc.relay.database.Sleep;
 import io.outboxcdc.relay.serve.RelayMetric;
 import io.outboxcdc.sql.internal.Backoff;
 import org.slf4j.Logger;
@@ -16,19 +16,19 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Publishes the events of one shard until it is stopped or its lease is over. */
+/** Publishes the events of one shard until it is stopped or loses its lease. */
 final class ShardWorker implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardWorker.class);
     private static final Backoff AFTER_FAILURE = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
-    /** The longest pause in which no writer calls. A shard that is read less often than this can as well sleep. */
-    private static final Duration AWAKE = Duration.ofMillis(50);
+    /** The longest poll interval without notifications. Beyond it, the shard sleeps and asks writers to notify it. */
+    private static final Duration MAX_AWAKE_PAUSE = Duration.ofMillis(50);
 
     private final RelayContext context;
     private final Lease lease;
     private final BlockedAggregates blocked;
-    private final Semaphore calls = new Semaphore(0);
+    private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread;
     private volatile boolean stopped;
     private volatile int blockedAggregates;
@@ -65,20 +65,20 @@ final class ShardWorker implements Runnable {
         return thread.isAlive();
     }
 
-    /** There may be something to publish. */
-    void call() {
-        if (calls.availablePermits() == 0) {
-            calls.release();
+    /** Wakes the worker, because there may be new events. */
+    void wake() {
+        if (wakeUps.availablePermits() == 0) {
+            wakeUps.release();
         }
     }
 
-    /** Ends it after the batch that it is at; the lease is given back then. */
+    /** Makes the worker stop after its current batch and release its lease. */
     void stop() {
         stopped = true;
-        call();
+        wake();
     }
 
-    /** Waits for its end, and forces it after a while. */
+    /** Waits for the worker to stop, and interrupts it after the timeout. */
     void join(Duration atMost) throws InterruptedException {
         thread.join(atMost.toMillis());
         if (thread.isAlive()) {
@@ -127,46 +127,47 @@ final class ShardWorker implements Runnable {
         Backoff idle = new Backoff(pauses.shortestPoll(), pauses.longestPoll());
         int backlog = context.configuration().batches().mostRows() / 2;
         while (!stopped) {
-            // Before the read: a call that comes during it is for what it may not have seen.
-            calls.drainPermits();
+            // Cleared before the read, because a notification during the read can be for a row that the read misses.
+            wakeUps.drainPermits();
             int found = session.publishNext();
             failuresWithoutProgress.set(0);
             blockedAggregates = session.blockedAggregates();
             if (found > 0) {
                 emptyPolls = 0;
-                session.sleep().end();
+                session.idleLock().end();
                 if (found < backlog) {
-                    // Kafka refuses a transaction while it completes the one before, and its client then waits 20 ms.
+                    // Kafka rejects a new transaction while it completes the previous one, and the client then backs
+                    // off for 20 ms.
                     Thread.sleep(pauses.shortestPoll().toMillis());
                 }
             } else {
                 // Capped against overflow; by then the delay is at its maximum.
                 emptyPolls = Math.min(emptyPolls + 1, Long.SIZE);
-                pause(session.sleep(), idle.delay(emptyPolls), pauses.shortestPoll());
+                pause(session.idleLock(), idle.delay(emptyPolls), pauses.shortestPoll());
             }
         }
     }
 
-    private void pause(Sleep sleep, Duration pause, Duration shortest) throws SQLException, InterruptedException {
-        if (sleep.isAsleep()) {
-            awaitCall(pause, shortest);
-        } else if (pause.compareTo(AWAKE) <= 0 || !sleep.begin()) {
-            Duration awake = AWAKE.compareTo(shortest) > 0 ? AWAKE : shortest;
+    private void pause(IdleLock idleLock, Duration pause, Duration shortest) throws SQLException, InterruptedException {
+        if (idleLock.isAsleep()) {
+            awaitWakeUp(pause, shortest);
+        } else if (pause.compareTo(MAX_AWAKE_PAUSE) <= 0 || !idleLock.begin()) {
+            Duration awake = MAX_AWAKE_PAUSE.compareTo(shortest) > 0 ? MAX_AWAKE_PAUSE : shortest;
             Thread.sleep(Math.min(pause.toMillis(), awake.toMillis()));
         }
     }
 
-    /** Not shorter than {@code least}, else many small transactions of other shards would keep this one reading. */
-    private void awaitCall(Duration most, Duration least) throws InterruptedException {
-        Thread.sleep(least.toMillis());
-        long rest = most.minus(least).toMillis();
-        if (!stopped && rest > 0 && calls.tryAcquire(rest, TimeUnit.MILLISECONDS)) {
-            calls.drainPermits();
+    /** Waits at least {@code min}, because notifications for other shards would otherwise keep this one polling. */
+    private void awaitWakeUp(Duration max, Duration min) throws InterruptedException {
+        Thread.sleep(min.toMillis());
+        long rest = max.minus(min).toMillis();
+        if (!stopped && rest > 0 && wakeUps.tryAcquire(rest, TimeUnit.MILLISECONDS)) {
+            wakeUps.drainPermits();
         }
     }
 
     private void release() {
-        // A thread that was interrupted could not connect.
+        // Clears the interrupt flag, which would make connecting fail.
         boolean interrupted = Thread.interrupted();
         try (Connection connection = context.configuration().database().connect()) {
             ShardTable.release(connection, context.table(), lease);

@@ -23,8 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * The shards of this instance: as many as are its fair share. {@link #tick()} is to be called by one thread, several times
- * within the duration of a lease; the rest is thread-safe.
+ * Runs a worker for each shard in this instance's fair share. One thread must call {@link #tick()} several times per
+ * lease duration. The other methods are thread-safe.
  */
 public final class Shards implements AutoCloseable {
 
@@ -38,17 +38,20 @@ public final class Shards implements AutoCloseable {
     private boolean takenOver;
     private volatile String databaseProblem = "";
     private volatile boolean closed;
-    /** When the lag was last known. */
+    /** The time of the last successful lag measurement. */
     private volatile Instant measured;
 
-    /** None, before the first tick. */
+    /** Owns no shards until the first {@link #tick()}. */
     public Shards(RelayContext context, String instance) {
         this.context = context;
         this.instance = instance;
         this.measured = context.clock().instant();
     }
 
-    /** Prolongs leases, and takes or gives back shards. Never throws: a silent instance would keep what it has. */
+    /**
+     * Renews leases, and acquires or releases shards. It never throws, because that would cancel its schedule while the
+     * workers keep running.
+     */
     public void tick() {
         try {
             Connection current = connection();
@@ -56,7 +59,7 @@ public final class Shards implements AutoCloseable {
             requireSameShards(current);
             share(new ShardTable(
                     current, context.table(), instance, context.configuration().lease()));
-            tellWhoPublishes(current);
+            logPublisherChange(current);
             databaseProblem = "";
         } catch (RowSecurity.HiddenRowsException e) {
             // Publishing only the visible events could reorder an aggregate.
@@ -84,16 +87,16 @@ public final class Shards implements AutoCloseable {
         return failing.isEmpty() ? "" : "shards " + failing + " keep failing; see the relay's log for the cause";
     }
 
-    /** There may be something to publish. */
-    public void call() {
-        workers.values().forEach(ShardWorker::call);
+    /** Wakes all workers, because there may be new events. */
+    public void wake() {
+        workers.values().forEach(ShardWorker::wake);
     }
 
     private void share(ShardTable table) throws SQLException {
         Set<String> alive = table.join();
         workers.values().removeIf(worker -> !worker.isAlive());
         Set<Lease> leases = table.renew();
-        giveBackForgotten(leases);
+        releaseOrphaned(leases);
         List<ShardWorker> working = workers.values().stream()
                 .filter(worker -> leases.contains(worker.lease()))
                 .toList();
@@ -102,7 +105,7 @@ public final class Shards implements AutoCloseable {
         if (working.size() > share) {
             working.subList(share, working.size()).forEach(ShardWorker::stop);
         } else if (working.size() < share && !closed) {
-            // Those that have lost their lease may hang for a while, in a call to Kafka that nobody answers.
+            // Workers that lost their lease are not counted, since they can hang in a Kafka call for a while.
             for (Lease lease : table.claim(share - working.size())) {
                 LOG.info("Acquired shard {}, epoch {}", lease.shard(), lease.epoch());
                 workers.put(lease.shard(), ShardWorker.start(context, lease));
@@ -114,7 +117,7 @@ public final class Shards implements AutoCloseable {
         context.counts().set(RelayMetric.SHARDS, workers.size());
     }
 
-    /** Events are in other shards then, which other instances have. */
+    /** Stops all workers if the shard count changed, because events then map to shards that other instances own. */
     private void requireSameShards(Connection current) throws SQLException {
         int shards = OutboxLayout.countShards(current, context.table());
         if (shards != context.layout().shards()) {
@@ -125,8 +128,11 @@ public final class Shards implements AutoCloseable {
         }
     }
 
-    /** A worker that ended while the database did not answer could not: prolonged for ever, its shard would be nobody's. */
-    private void giveBackForgotten(Set<Lease> leases) throws SQLException {
+    /**
+     * Releases leases that have no worker, because it stopped during a database outage. They would otherwise be renewed
+     * forever, and their shards never published.
+     */
+    private void releaseOrphaned(Set<Lease> leases) throws SQLException {
         Set<Lease> worked = workers.values().stream().map(ShardWorker::lease).collect(Collectors.toSet());
         for (Lease lease : leases) {
             if (!worked.contains(lease)) {
@@ -135,7 +141,10 @@ public final class Shards implements AutoCloseable {
         }
     }
 
-    /** How late the shards are. Over a connection of its own: while a long transaction is open that can take many seconds. */
+    /**
+     * Updates the lag metrics. It uses its own connection, because a long open transaction can slow the query to many
+     * seconds.
+     */
     public void measure() {
         try (Connection current = context.configuration().database().connect()) {
             measure(current);
@@ -165,7 +174,7 @@ public final class Shards implements AutoCloseable {
         context.counts().set(RelayMetric.BLOCKED_AGGREGATES, blocked);
     }
 
-    private void tellWhoPublishes(Connection current) throws SQLException {
+    private void logPublisherChange(Connection current) throws SQLException {
         boolean now = OutboxLayout.isTakenOver(current, context.table());
         if (now != takenOver) {
             takenOver = now;
@@ -197,7 +206,9 @@ public final class Shards implements AutoCloseable {
         }
     }
 
-    /** Ends all shards in an orderly way: others can have them at once. {@link #tick()} must not be called any more. */
+    /**
+     * Stops all workers and releases their shards for an immediate takeover. Do not call {@link #tick()} afterwards.
+     */
     @Override
     public void close() {
         closed = true;

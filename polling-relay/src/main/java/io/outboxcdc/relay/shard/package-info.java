@@ -1,4 +1,4 @@
-/** Shards at work: who has which, and how the events of one are published. */
+/** Assigns shards to instances, and publishes the events of each shard. */
 @NullMarked
 package io.outboxcdc.relay.shard;
 

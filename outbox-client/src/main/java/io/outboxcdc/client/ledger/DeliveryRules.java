@@ -11,69 +11,68 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * The rules, for a {@link Ledger} in memory and for a {@link Reconciliation} on disk alike. It holds nothing but
- * counts: each event is handed to it once, with all of its sightings, and what has to be put into another order to be
- * judged further is handed back as arrivals.
+ * The delivery rules that {@link Ledger} and {@link Reconciliation} share. It keeps only counts. The caller passes each
+ * event once with all its deliveries, sorts the resulting {@link Arrival}s, and passes those to {@link #order}.
  */
-final class Judge {
+final class DeliveryRules {
 
     private final Settlement settlement;
     private final Consumer<Finding> findings;
     private final Consumer<Arrival> arrivals;
     private final Map<Kind, Long> found = new EnumMap<>(Kind.class);
     private long committed;
-    private long sentAgain;
+    private long redriven;
     private long withoutSequence;
     private long tied;
     private long ordered;
     private long spreadAggregates;
 
-    Judge(Settlement settlement, Consumer<Finding> findings, Consumer<Arrival> arrivals) {
+    DeliveryRules(Settlement settlement, Consumer<Finding> findings, Consumer<Arrival> arrivals) {
         this.settlement = settlement;
         this.findings = findings;
         this.arrivals = arrivals;
     }
 
     /**
-     * Judges an event that committed.
+     * Evaluates a committed event.
      *
-     * @param asked how many rows that were asked for have its id: more than one where the table's primary key is wider
-     * @param neighbours how many other rows have it
+     * @param selected the number of selected rows with its id; more than one is possible with a composite primary key
+     * @param neighbours the number of rows with its id outside the selection
      */
-    void committed(CommittedEvent event, long asked, long neighbours, Sightings seen) {
-        committed(event, asked, neighbours, seen, 0);
+    void committed(CommittedEvent event, long selected, long neighbours, Sightings seen) {
+        committed(event, selected, neighbours, seen, 0);
     }
 
-    /** The same for an event that was also replayed. A replay rewrites the row, so its commit order is unknown. */
-    void committed(CommittedEvent event, long asked, long neighbours, Sightings seen, long replays) {
-        long rows = asked + neighbours;
-        committed += asked;
-        if (asked > 0) {
+    /** Evaluates an event that may have been replayed. A replay rewrites the row, so its commit order is unknown. */
+    void committed(CommittedEvent event, long selected, long neighbours, Sightings seen, long replays) {
+        long rows = selected + neighbours;
+        committed += selected;
+        if (selected > 0) {
             count(event, rows, seen, replays);
         }
-        // A dead letter gives up its order, and when it is sent again it comes late on purpose.
+        // The order of a dead-lettered event is not checked, because a redrive is expected to arrive late.
         if (seen.events() == 0 || seen.deadLetters() > 0) {
             return;
         }
         Sequence sequence = event.sequence();
         if (sequence == null || rows > 1 || replays > 0) {
-            withoutSequence += asked;
+            withoutSequence += selected;
             return;
         }
         for (Position position : seen.firstInEachLane()) {
             arrivals.accept(
-                    new Arrival(event.aggregate(), position, sequence, event.id(), event.retained(), event.asked()));
+                    new Arrival(event.aggregate(), position, sequence, event.id(), event.retained(), event.selected()));
         }
     }
 
-    /** Judges records with an id that no row has. */
+    /** Evaluates records whose id matches no row. */
     void withoutRow(UUID id, Sightings seen) {
         if (settlement.everyRow() && !seen.onlyLater()) {
             report(Kind.UNKNOWN, id, seen.first(), 1);
         }
     }
 
-    /** Judges the arrivals that were handed back, now in {@link Arrival#ORDER}. */
+    /** Checks the order of the arrivals, which the caller has sorted by {@link Arrival#ORDER}. */
     void order(Iterator<Arrival> sorted) {
         AggregateOrder order = null;
         while (sorted.hasNext()) {
@@ -95,23 +94,24 @@ final class Judge {
     }
 
     Tally tally() {
-        return new Tally(committed, found, sentAgain, withoutSequence, tied, ordered, spreadAggregates);
+        return new Tally(committed, found, redriven, withoutSequence, tied, ordered, spreadAggregates);
     }
 
     private void count(CommittedEvent event, long rows, Sightings seen, long replays) {
         if (seen.total() + replays < rows) {
             report(settlement.ofUnseen(event), event.id(), null, rows - seen.total() - replays);
         }
-        // Each attempt to send a dead letter again may have left another one, which no consumer of the event has seen.
-        long repeats = Math.max(0, (seen.events() > 0 ? seen.events() : seen.deadLetters()) - rows);
-        if (repeats > 0) {
-            report(Kind.DUPLICATED, event.id(), seen.first(), repeats);
+        // Each failed redrive adds a dead letter. Consumers never see those, so they are no duplicates of a delivered
+        // event.
+        long duplicates = Math.max(0, (seen.events() > 0 ? seen.events() : seen.deadLetters()) - rows);
+        if (duplicates > 0) {
+            report(Kind.DUPLICATED, event.id(), seen.first(), duplicates);
         }
         if (seen.deadLetters() > 0) {
             if (seen.events() + replays == 0) {
                 report(Kind.DEAD_LETTERED, event.id(), seen.first(), 1);
             } else {
-                sentAgain++;
+                redriven++;
             }
         }
     }

@@ -11,10 +11,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 
-/** Listens for the notifications of writers. Without them the relay polls, so a lost one costs time and nothing else. */
-public final class WakeUpCalls implements Runnable, AutoCloseable {
+/** Listens for writers' notifications. The relay also polls, so a lost notification only adds latency. */
+public final class NotificationListener implements Runnable, AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(WakeUpCalls.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NotificationListener.class);
     private static final int LISTEN_MS = 1_000;
 
     private final Database database;
@@ -23,12 +23,12 @@ public final class WakeUpCalls implements Runnable, AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Listens once it runs.
+     * Creates a listener, which connects in {@link #run}.
      *
-     * @param pause before a connection is tried again
-     * @param wake  called for each bunch of notifications
+     * @param pause the delay before reconnecting
+     * @param wake called for each batch of notifications
      */
-    public WakeUpCalls(Database database, Duration pause, Runnable wake) {
+    public NotificationListener(Database database, Duration pause, Runnable wake) {
         this.database = database;
         this.pause = pause;
         this.wake = wake;
@@ -40,7 +40,7 @@ public final class WakeUpCalls implements Runnable, AutoCloseable {
             try (Connection connection = database.connect();
                     Statement statement = connection.createStatement()) {
                 statement.execute("LISTEN " + TableName.quote(database.table().table()));
-                // What came while nobody listened.
+                // Events may have been written while the listener was disconnected.
                 wake.run();
                 listen(connection.unwrap(PGConnection.class));
             } catch (SQLException e) {
@@ -52,8 +52,8 @@ public final class WakeUpCalls implements Runnable, AutoCloseable {
 
     private void listen(PGConnection connection) throws SQLException {
         while (!closed) {
-            PGNotification[] calls = connection.getNotifications(LISTEN_MS);
-            if (calls != null && calls.length > 0) {
+            PGNotification[] notifications = connection.getNotifications(LISTEN_MS);
+            if (notifications != null && notifications.length > 0) {
                 wake.run();
             }
         }
@@ -68,7 +68,7 @@ public final class WakeUpCalls implements Runnable, AutoCloseable {
         }
     }
 
-    /** Ends within a second or so. */
+    /** Makes {@link #run} return within about a second. */
     @Override
     public void close() {
         closed = true;

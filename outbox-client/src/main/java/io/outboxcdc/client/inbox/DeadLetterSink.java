@@ -4,28 +4,28 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
-/** The way out for messages that are given up, when there is one. */
-final class Outlet implements AutoCloseable {
+/** The optional dead-letter destination for messages that have used all their attempts. */
+final class DeadLetterSink implements AutoCloseable {
 
-    static final Outlet NONE = new Outlet(Optional.empty());
+    static final DeadLetterSink NONE = new DeadLetterSink(Optional.empty());
 
     private final Optional<KafkaDeadLetters> letters;
 
-    private Outlet(Optional<KafkaDeadLetters> letters) {
+    private DeadLetterSink(Optional<KafkaDeadLetters> letters) {
         this.letters = letters;
     }
 
-    static Outlet of(InboxConsumerBuilder settings) {
-        return new Outlet(settings.retry
+    static DeadLetterSink of(InboxConsumerBuilder settings) {
+        return new DeadLetterSink(settings.retry
                 .deadLetterTopic()
                 .map(topic -> new KafkaDeadLetters(
                         topic, settings.inbox.consumer(), ConsumerSettings.forProducer(settings.kafka))));
     }
 
     /**
-     * Begins to send a message. It is safe when the result is there; when that is a failure, keep the message and send it again.
+     * Sends a message asynchronously. Keep it stored until the future succeeds, and retry if it fails.
      *
-     * @param attempts how often it was tried
+     * @param attempts the number of failed attempts
      */
     Future<?> send(InboxMessage message, int attempts) {
         try {

@@ -3,14 +3,14 @@ package io.outboxcdc.client.ledger;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
-/** The written forms of what a {@link Reconciliation} sorts. */
-final class RecordForms {
+/** The binary encodings of the items that a {@link Reconciliation} sorts. */
+final class Codecs {
 
     private static final int ID = 16;
     private static final int POSITION = Integer.BYTES + Long.BYTES;
     private static final int SEQUENCE = 2 * Long.BYTES;
 
-    static final RecordForm<CommittedEvent> COMMITTED = new RecordForm<>() {
+    static final Codec<CommittedEvent> COMMITTED = new Codec<>() {
         @Override
         public int bytes() {
             return ID + AggregateKey.BYTES + Long.BYTES + 1 + SEQUENCE;
@@ -22,7 +22,7 @@ final class RecordForms {
             writeAggregate(event.aggregate(), to);
             to.putLong(event.createdAtMicros());
             Sequence sequence = event.sequence();
-            to.put((byte) ((sequence == null ? 0 : 1) | (event.retained() ? 2 : 0) | (event.asked() ? 4 : 0)));
+            to.put((byte) ((sequence == null ? 0 : 1) | (event.retained() ? 2 : 0) | (event.selected() ? 4 : 0)));
             writeSequence(sequence == null ? Sequence.of(0) : sequence, to);
         }
 
@@ -43,7 +43,7 @@ final class RecordForms {
         }
     };
 
-    static final RecordForm<Sighting> SIGHTING = new RecordForm<>() {
+    static final Codec<Sighting> SIGHTING = new Codec<>() {
         @Override
         public int bytes() {
             return ID + POSITION + 1;
@@ -65,7 +65,7 @@ final class RecordForms {
         }
     };
 
-    static final RecordForm<Arrival> ARRIVAL = new RecordForm<>() {
+    static final Codec<Arrival> ARRIVAL = new Codec<>() {
         @Override
         public int bytes() {
             return AggregateKey.BYTES + POSITION + SEQUENCE + ID + 1;
@@ -77,7 +77,7 @@ final class RecordForms {
             writePosition(arrival.position(), to);
             writeSequence(arrival.sequence(), to);
             writeId(arrival.id(), to);
-            to.put((byte) ((arrival.retained() ? 1 : 0) | (arrival.asked() ? 2 : 0)));
+            to.put((byte) ((arrival.retained() ? 1 : 0) | (arrival.selected() ? 2 : 0)));
         }
 
         @Override
@@ -91,7 +91,7 @@ final class RecordForms {
         }
     };
 
-    private RecordForms() {}
+    private Codecs() {}
 
     private static void writeId(UUID id, ByteBuffer to) {
         to.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());

@@ -10,25 +10,25 @@ import java.util.stream.LongStream;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-class SearchTest {
+class FailureSearchTest {
 
     private final HandlerFailure thrown = new HandlerFailure(new IllegalStateException("thrown"), false, false);
     private final HandlerFailure atCommit = new HandlerFailure(new IllegalStateException("late"), true, false);
-    private final HandlerFailure sessionOver = new HandlerFailure(new IllegalStateException("gone"), false, true);
+    private final HandlerFailure disconnected = new HandlerFailure(new IllegalStateException("gone"), false, true);
 
-    private final Search search = new Search(new LaneScheduler((connection, after, most) -> List.of()));
+    private final FailureSearch search = new FailureSearch(new LaneScheduler((connection, after, limit) -> List.of()));
 
     @Test
     void whatCameBeforeTheMessageThatThrewIsDoneFirst() {
         search.narrow(stored(3, 4, 7), thrown);
         assertThat(search.end()).isEqualTo(7);
-        assertThat(search.blamed()).isNull();
+        assertThat(search.culprit()).isNull();
     }
 
     @Test
     void aMessageThatThrewWhenItWasFirstIsToBlame() {
         search.narrow(stored(3), thrown);
-        assertThat(blamed()).isEqualTo(3);
+        assertThat(culprit()).isEqualTo(3);
     }
 
     @Test
@@ -38,25 +38,25 @@ class SearchTest {
         search.narrow(stored(1, 2), atCommit);
         assertThat(search.end()).isEqualTo(2);
         search.narrow(stored(1), atCommit);
-        assertThat(blamed()).isEqualTo(1);
+        assertThat(culprit()).isEqualTo(1);
     }
 
     /** A restart of the database is nobody's fault, and each restart that a message causes costs all of its clients. */
     @Test
     void aMessageWithWhichTheSessionEndedIsToBlameWhenItHappensAgainWithItAlone() {
-        search.narrow(stored(3, 4, 7), sessionOver);
+        search.narrow(stored(3, 4, 7), disconnected);
         assertThat(search.end()).isEqualTo(7);
 
-        search.narrow(stored(3), sessionOver);
+        search.narrow(stored(3), disconnected);
         assertThat(search.end()).isEqualTo(4);
-        assertThat(search.blamed()).isNull();
+        assertThat(search.culprit()).isNull();
 
-        search.narrow(stored(3), sessionOver);
-        assertThat(blamed()).isEqualTo(3);
+        search.narrow(stored(3), disconnected);
+        assertThat(culprit()).isEqualTo(3);
     }
 
-    private long blamed() {
-        return requireNonNull(search.blamed()).message().seq();
+    private long culprit() {
+        return requireNonNull(search.culprit()).message().seq();
     }
 
     private static List<StoredMessage> stored(long... seqs) {

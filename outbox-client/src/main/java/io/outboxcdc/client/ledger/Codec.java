@@ -2,8 +2,8 @@ package io.outboxcdc.client.ledger;
 
 import java.nio.ByteBuffer;
 
-/** How records of one kind are written, all in the same number of bytes. */
-interface RecordForm<T> {
+/** A fixed-length binary encoding for the items in a sort file. */
+interface Codec<T> {
 
     int bytes();
 

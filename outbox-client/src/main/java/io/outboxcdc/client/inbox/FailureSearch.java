@@ -1,0 +1,62 @@
+package io.outboxcdc.client.inbox;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** Narrows a failed batch of stored messages down to the message that causes the failure. Not thread-safe. */
+final class FailureSearch {
+
+    private final LaneScheduler lanes;
+    private final LaneScheduler.BatchBounds bounds;
+    private long end = Long.MAX_VALUE;
+    private @Nullable Culprit culprit;
+
+    FailureSearch(LaneScheduler lanes) {
+        this.lanes = lanes;
+        this.bounds = lanes.next();
+    }
+
+    /** The message that caused the failure, and its exception. */
+    record Culprit(StoredMessage message, Throwable reason) {}
+
+    LaneScheduler lanes() {
+        return lanes;
+    }
+
+    LaneScheduler.BatchBounds bounds() {
+        return bounds;
+    }
+
+    /** The exclusive upper bound on {@code seq} for the next try. */
+    long end() {
+        return end;
+    }
+
+    @Nullable
+    Culprit culprit() {
+        return culprit;
+    }
+
+    boolean isNarrowed() {
+        return end < Long.MAX_VALUE || culprit != null;
+    }
+
+    /**
+     * Excludes the last message from the batch, or the second half if the commit failed, since any message can cause
+     * that. A single remaining message is the cause. If it lost its connection, it first gets one try alone, because
+     * the outage may have been unrelated.
+     *
+     * @param tried the messages passed to the handler, in order; at least one
+     */
+    void narrow(List<StoredMessage> tried, HandlerFailure failure) {
+        StoredMessage last = tried.get(tried.size() - 1);
+        if (tried.size() > 1) {
+            end = (failure.isAtCommit() ? tried.get(tried.size() / 2) : last).seq();
+        } else if (failure.isDisconnected() && end > last.seq() + 1) {
+            end = last.seq() + 1;
+        } else {
+            culprit = new Culprit(last, failure.reason());
+        }
+    }
+}

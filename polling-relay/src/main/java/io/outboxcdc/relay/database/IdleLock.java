@@ -1,0 +1,72 @@
+package io.outboxcdc.relay.database;
+
+import io.outboxcdc.sql.TableName;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+
+/**
+ * The advisory lock by which an idle (sleeping) shard asks writers to notify it. PostgreSQL serializes the commits of
+ * transactions that use NOTIFY, so a writer notifies only if it cannot take this lock in shared mode. See {@code
+ * sql/65_polling.sql}. Not thread-safe.
+ */
+public final class IdleLock {
+
+    private final Connection connection;
+    private final TableName table;
+    private final int shard;
+    private boolean asleep;
+
+    /** Starts awake. The connection must be the shard's own and in auto-commit mode; closing it releases the lock. */
+    public IdleLock(Connection connection, TableName table, int shard) {
+        this.connection = connection;
+        this.table = table;
+        this.shard = shard;
+    }
+
+    /**
+     * Makes the server close the session after this idle time. A frozen or unreachable relay would otherwise hold the
+     * lock for hours, and every writer would pay for a useless NOTIFY.
+     */
+    public void setIdleTimeout(Duration timeout) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("SET idle_session_timeout = " + timeout.toMillis());
+        }
+    }
+
+    /** Whether the lock is held, so that writers notify. */
+    public boolean isAsleep() {
+        return asleep;
+    }
+
+    /**
+     * Tries to take the lock. That fails while a writer that saw the shard awake, and so will not notify, has an open
+     * transaction. After a success, poll once more for events that were committed just before.
+     */
+    public boolean begin() throws SQLException {
+        asleep = callLockFunction("SELECT pg_try_advisory_lock(hashtext(?), ?)");
+        return asleep;
+    }
+
+    /** Releases the lock if it is held. */
+    public void end() throws SQLException {
+        if (asleep) {
+            callLockFunction("SELECT pg_advisory_unlock(hashtext(?), ?)");
+            asleep = false;
+        }
+    }
+
+    private boolean callLockFunction(String sql) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            statement.setString(1, table.relayLockKey());
+            statement.setInt(2, shard);
+            try (ResultSet row = statement.executeQuery()) {
+                return row.next() && row.getBoolean(1);
+            }
+        }
+    }
+}
