@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * A validator of one option that says what it accepts. Null is always accepted: an option that is not set has no value,
- * and Connect hands over null for one that could not be parsed and was reported already.
+ * Validates one option, and describes the accepted values. Null is always valid: Connect passes it for an unset option,
+ * and for a value whose parse error it has already reported.
  */
 public final class Check implements ConfigDef.Validator {
 
@@ -67,7 +67,7 @@ public final class Check implements ConfigDef.Validator {
         });
     }
 
-    /** The entries of a parsed LIST value; as in the stock router one comma too many at the end is no entry. */
+    /** The entries of a parsed LIST value. A trailing comma is ignored, as in the stock router. */
     public static List<String> entries(Object value) {
         List<String> entries = ((List<?>) value).stream().map(String::valueOf).toList();
         int size = entries.size();
@@ -109,7 +109,7 @@ public final class Check implements ConfigDef.Validator {
         }
     }
 
-    /** What is accepted, in words; empty when everything of the option's type is. */
+    /** Describes the accepted values; empty if every value of the option's type is accepted. */
     @Override
     public String toString() {
         return accepted;

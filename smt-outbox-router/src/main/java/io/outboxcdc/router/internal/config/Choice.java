@@ -3,12 +3,12 @@ package io.outboxcdc.router.internal.config;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** A value of an option that takes one of a few words. Words are compared without regard to case, as Debezium does. */
+/** A value of an enumerated option. Values are case-insensitive, as in Debezium. */
 public interface Choice {
 
     String name();
 
-    /** As it is written in a configuration. */
+    /** The value's spelling in a configuration. */
     default String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -20,7 +20,7 @@ public interface Choice {
                 .orElseThrow(() -> new IllegalArgumentException("Not one of " + choices.getSimpleName()));
     }
 
-    /** A choice whose words Debezium writes with underscores. */
+    /** A choice that Debezium spells with underscores instead of hyphens. */
     interface Underscored extends Choice {
 
         @Override
@@ -29,46 +29,46 @@ public interface Choice {
         }
     }
 
-    /** What becomes of a row that makes no legal event. */
+    /** How to handle a row that is not a valid event. */
     enum OnInvalidEvent implements Choice {
         DEAD_LETTER,
         FAIL,
         HOLD;
     }
 
-    /** What becomes of a row that was read by a snapshot. */
+    /** How to handle a row that a snapshot read. */
     enum SnapshotEvents implements Choice {
         ROUTE,
         DROP;
     }
 
-    /** How loudly an UPDATE of the outbox is refused. */
+    /** Whether an UPDATE of the outbox logs a warning, logs an error or fails the task. */
     enum OnUpdate implements Choice {
         WARN,
         ERROR,
         FATAL;
     }
 
-    /** What becomes of a member of an expanded payload that is null. */
+    /** How to handle null fields in an expanded payload. */
     enum NullMembers implements Underscored {
         IGNORE,
         OPTIONAL_BYTES;
     }
 
-    /** What becomes of a member of an expanded payload that is an empty array. */
+    /** How to handle empty arrays in an expanded payload. */
     enum EmptyArrays implements Underscored {
         IGNORE,
         OPTIONAL_STRING;
     }
 
-    /** Which names an expanded payload's members may have. */
+    /** How to adjust the field names of an expanded payload. */
     enum NameAdjustment implements Underscored {
         NONE,
         AVRO,
         AVRO_UNICODE;
     }
 
-    /** What becomes of a placed column that the table does not have. */
+    /** How to handle a column of {@code table.fields.additional.placement} that the table lacks. */
     enum OnMissingColumn implements Choice {
         ERROR,
         IGNORE;

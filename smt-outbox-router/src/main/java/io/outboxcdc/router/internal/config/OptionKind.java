@@ -4,9 +4,9 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an option's values are.
+ * The type, default and validator of an option.
  *
- * @param defaultValue null where the option need not be set
+ * @param defaultValue null if the option is unset by default
  */
 public record OptionKind(ConfigDef.Type type, @Nullable Object defaultValue, Check check) {
 

@@ -7,9 +7,9 @@ import java.util.Locale;
 /**
  * One entry of {@code table.fields.additional.placement}.
  *
- * @param column the column that is placed
- * @param target where it goes
- * @param name   the header's or field's name: the alias, else the column's own; without meaning for a partition
+ * @param column the column to copy into the record
+ * @param target the part of the record that receives the value
+ * @param name the name of the header or envelope field: the alias, or else the column's name. Unused for a partition
  */
 public record Placement(String column, Target target, String name) {
 

@@ -7,8 +7,8 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 
 /**
- * Every option of the router, each declared here and nowhere else: {@code config()}, the checks at start, error messages
- * and the reference page are made from it. Names and defaults that the stock router has too are the stock router's.
+ * The single declaration of the router's options. {@code config()}, startup validation, error messages and the
+ * reference page derive from it. Options shared with the stock router have its names and defaults.
  */
 @SuppressWarnings("ImmutableEnumChecker") // Kinds are immutable; the annotation to say so would be a dependency.
 public enum RouterOption {

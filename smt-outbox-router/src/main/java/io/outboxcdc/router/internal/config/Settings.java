@@ -40,10 +40,10 @@ public record Settings(
             boolean missingIsNull, boolean ignoreNulls, boolean ignoreEmptyArrays, String nameAdjustment) {}
 
     /**
-     * Names of columns. Where there are several for one column, the first that the table has is taken.
+     * The configured column names. A list holds alternatives, of which the first that the table has is used.
      *
-     * @param eventType     empty when nothing reads it
-     * @param ignoreMissing whether a placed column that the table does not have is left out
+     * @param eventType empty if no option needs the event type
+     * @param ignoreMissing whether to skip additional columns that the table lacks
      */
     public record Columns(
             String id,

@@ -4,14 +4,14 @@ import io.outboxcdc.router.internal.model.DeadLetterReason;
 
 import java.util.Optional;
 
-/** What a record is to the router: a new row of the outbox, another change of it, or none of its business. */
+/** The router's classification of a record: an event, a change to drop, an unreadable event, or an unrelated record. */
 public sealed interface Change permits OutboxEvent, Change.OfOutbox, Change.Refused, Change.NotOurs {
 
     /**
-     * A change of the outbox that is no event.
+     * A change to the outbox that is not an event, such as a DELETE.
      *
-     * @param rule    what it is
-     * @param eventId the id of the row that was updated, if the record tells; empty for the others
+     * @param rule why the change is dropped
+     * @param eventId the id of the updated row, if the record has it; empty for other operations
      */
     record OfOutbox(DropRule rule, Optional<String> eventId) implements Change {}
 
@@ -29,6 +29,6 @@ public sealed interface Change permits OutboxEvent, Change.OfOutbox, Change.Refu
         }
     }
 
-    /** Heartbeats, transaction metadata, changes of other tables and the like. */
+    /** A record that passes through unchanged, such as a heartbeat, transaction metadata or a change to another table. */
     record NotOurs() implements Change {}
 }

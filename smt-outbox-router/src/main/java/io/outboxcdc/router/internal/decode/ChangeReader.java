@@ -13,21 +13,21 @@ import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Tells what a record is. Pure but for the memory of schemas already seen; thread-safe. */
+/** Classifies Connect records as {@link Change}s. Its only state is a schema cache. Thread-safe. */
 public final class ChangeReader {
 
-    /** A table has one schema until it is altered; a re-read of old changes may bring a few more. */
-    private static final int SCHEMAS_KEPT = 256;
+    /** A table has one schema until it is altered. Rereading old changes can add a few more. */
+    private static final int SCHEMA_CACHE_SIZE = 256;
 
     private static final Change NOT_OURS = new Change.NotOurs();
 
-    /** Debezium marks the new row of an UPDATE that has changed the primary key by this header. */
+    /** Debezium reports an UPDATE of the primary key as a delete and an insert, and sets this header on the insert. */
     private static final String OLD_KEY = "__debezium.oldkey";
 
     private final Settings settings;
     private final TableFilter tables;
     private final @Nullable MessageReader messages;
-    private final BoundedCache<SchemaIdentity, Envelope> envelopes = new BoundedCache<>(SCHEMAS_KEPT);
+    private final BoundedCache<SchemaIdentity, Envelope> envelopes = new BoundedCache<>(SCHEMA_CACHE_SIZE);
     private volatile @Nullable LastSeen last;
 
     /** Schemas are compared by identity: the connector hands out the same object until the table changes. */
@@ -73,7 +73,7 @@ public final class ChangeReader {
         }
         Envelope envelope = envelope(change.schema());
         return isOutbox(envelope, change) && !envelope.isSignal(change, settings.columns())
-                ? ofOutbox(record, envelope, change)
+                ? outboxChange(record, envelope, change)
                 : NOT_OURS;
     }
 
@@ -98,7 +98,7 @@ public final class ChangeReader {
     }
 
     private boolean isOutbox(Envelope envelope, Struct change) {
-        if (tables.takesEveryTable()) {
+        if (tables.includesEveryTable()) {
             return true;
         }
         TableName table = envelope.table(change)
@@ -109,7 +109,7 @@ public final class ChangeReader {
         return tables.includes(table);
     }
 
-    private Change ofOutbox(ConnectRecord<?> record, Envelope envelope, Struct change) {
+    private Change outboxChange(ConnectRecord<?> record, Envelope envelope, Struct change) {
         String operation = envelope.operation(change);
         return switch (operation) {
             case "c" ->
@@ -142,7 +142,7 @@ public final class ChangeReader {
     }
 
     private Change tombstone(ConnectRecord<?> record) {
-        if (tables.takesEveryTable()) {
+        if (tables.includesEveryTable()) {
             return new Change.OfOutbox(DropRule.TOMBSTONE, Optional.empty());
         }
         // A tombstone has no source block; its key's schema and its topic are named after the table.

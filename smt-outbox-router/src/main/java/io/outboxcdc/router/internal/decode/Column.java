@@ -5,7 +5,7 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
-/** A column of the outbox table, found once per table schema. */
+/** A column of the outbox table, looked up once per table schema. */
 public final class Column {
 
     /** The schema name of a column whose PostgreSQL type no longer exists. */
@@ -41,8 +41,8 @@ public final class Column {
     }
 
     /**
-     * The value as it is in the row. Connect's plain getter puts the column's default in the place of NULL; for
-     * {@code DEFAULT now()} the connector reports 1970.
+     * Returns the row's value, or null for NULL. {@link Struct#get(Field)} would substitute the column's default, which
+     * the connector reports as 1970 for {@code DEFAULT now()}.
      */
     public @Nullable Object of(Struct row) {
         if (isAbsent()) {

@@ -1,6 +1,6 @@
 package io.outboxcdc.router.internal.decode;
 
-/** Why a change of the outbox table is no event and no fault either. */
+/** Why a change to the outbox table is dropped without a dead letter. */
 public enum DropRule {
     UPDATE,
     DELETE,

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 
 /**
- * Debezium's change envelope as one schema describes it, and the outbox table inside it, each field looked up once.
- * Fields that only some connectors or versions write may be missing, the whole {@code source} too.
+ * Reads the fields of Debezium's change envelope, which it looks up once per schema. Fields that only some connectors
+ * or versions write may be missing, as may the whole {@code source} block.
  */
 public final class Envelope {
 
@@ -32,7 +32,7 @@ public final class Envelope {
     private final boolean message;
     private volatile @Nullable OutboxTable outbox;
 
-    /** Whether records of this schema are changes of rows, told as the stock router tells it. */
+    /** Whether records of this schema are row changes. Like the stock router, it decides by the schema's name. */
     public static boolean isChange(@Nullable Schema schema) {
         return schema != null && schema.name() != null && schema.name().endsWith(SUFFIX);
     }
@@ -101,7 +101,7 @@ public final class Envelope {
         return position == null ? Optional.empty() : Optional.ofNullable(text(column, position));
     }
 
-    /** Whether it is that of logical messages: they come of no table. */
+    /** Whether this is the envelope of logical decoding messages, which belong to no table. */
     boolean isMessage() {
         return message;
     }
@@ -125,7 +125,7 @@ public final class Envelope {
                         : Optional.empty());
     }
 
-    /** The outbox table in this envelope's rows. */
+    /** Resolves the outbox's columns from the first row, and reuses them for all rows of this schema. */
     OutboxTable outbox(Struct row, Settings.Columns columns, Struct change) {
         OutboxTable known = outbox;
         if (known == null) {

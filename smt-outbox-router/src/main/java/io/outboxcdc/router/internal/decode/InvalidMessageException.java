@@ -1,6 +1,6 @@
 package io.outboxcdc.router.internal.decode;
 
-/** A logical message that is not the row of an outbox. The reason is a sentence's part that names no value. */
+/** A logical message that cannot be read as an outbox row. The reason is a clause for the dead letter, and quotes no value. */
 final class InvalidMessageException extends Exception {
 
     private static final long serialVersionUID = 1L;

@@ -11,14 +11,14 @@ import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Cuts the JSON object of a logical message into its members; a value's own text stays as it is written. */
+/** Splits the JSON object of a logical message into its members, and preserves the original text of each value. */
 final class MessageMembers {
 
     /**
      * A member's value.
      *
-     * @param raw  the slice of JSON text
-     * @param text what a string says, or the text of a number or truth value; null for JSON's null, objects and arrays
+     * @param raw the value's original JSON text
+     * @param text the unescaped string, or the text of a number or boolean; null for JSON null, objects and arrays
      */
     record Value(JsonToken token, String raw, @Nullable String text) {
 
@@ -33,7 +33,7 @@ final class MessageMembers {
 
     private MessageMembers() {}
 
-    /** @throws InvalidMessageException if the text is not one JSON object that names each member once */
+    /** @throws InvalidMessageException if the text is not a single JSON object, or has duplicate member names */
     static Map<String, Value> of(String text) throws InvalidMessageException {
         try (JsonParser parser = HeadersJson.JSON.createParser(text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -52,7 +52,7 @@ final class MessageMembers {
             }
             return members;
         } catch (JsonProcessingException e) {
-            // The parser's own message quotes the text.
+            // Omit the parser's message, because it quotes the payload.
             throw new InvalidMessageException(
                     e.getLocation() == null
                             ? "the message cannot be read as JSON"

@@ -17,23 +17,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads logical decoding messages with our prefix as rows of the outbox. Only transactional ones are events: another one
- * is sent even when its transaction rolls back. Thread-safe.
+ * Reads logical decoding messages with the configured prefix as outbox rows. Only transactional messages are events,
+ * because PostgreSQL sends the others even if their transaction rolls back. Thread-safe.
  *
- * @see <a href="https://www.postgresql.org/docs/current/functions-admin.html#FUNCTIONS-REPLICATION">
- *     pg_logical_emit_message</a>
+ * @see
+ *     <a href="https://www.postgresql.org/docs/current/functions-admin.html#FUNCTIONS-REPLICATION">pg_logical_emit_message</a>
  */
 final class MessageReader {
 
     private static final String VALUE = "io.debezium.connector.postgresql.MessageValue";
     private static final String CONTENT = "content";
 
-    /** Messages differ in the members that they leave out; more shapes than these come of extra members only. */
-    private static final int SCHEMAS_KEPT = 256;
+    /** Each combination of members needs a schema. Only messages with additional members can exceed this limit. */
+    private static final int SCHEMA_CACHE_SIZE = 256;
 
     private final String prefix;
     private final Settings.Columns columns;
-    private final BoundedCache<List<MessageRow.Type>, Shape> shapes = new BoundedCache<>(SCHEMAS_KEPT);
+    private final BoundedCache<List<MessageRow.Type>, Shape> shapes = new BoundedCache<>(SCHEMA_CACHE_SIZE);
 
     private record Shape(Schema schema, OutboxTable table) {}
 
@@ -46,7 +46,7 @@ final class MessageReader {
         return schema != null && VALUE.equals(schema.name());
     }
 
-    /** The event in a message, or why it is none; empty when the message has another prefix. */
+    /** Returns the message's event, or the reason for rejecting it; empty if the message has another prefix. */
     Optional<Change> read(Envelope envelope, Struct change) {
         Struct message = change.getStruct("message");
         if (message == null || !prefix.equals(message.getString("prefix"))) {
@@ -56,10 +56,10 @@ final class MessageReader {
         try {
             return Optional.of(row(content, envelope, change));
         } catch (InvalidMessageException e) {
-            return Optional.of(
-                    new Change.Refused(unread(content, envelope, change), DeadLetterReason.MESSAGE_INVALID, e.why()));
+            return Optional.of(new Change.Refused(
+                    rawContentRow(content, envelope, change), DeadLetterReason.MESSAGE_INVALID, e.why()));
         } catch (RuntimeException | StackOverflowError e) {
-            return Optional.of(Change.Refused.unexpected(unread(content, envelope, change), e));
+            return Optional.of(Change.Refused.unexpected(rawContentRow(content, envelope, change), e));
         }
     }
 
@@ -81,8 +81,8 @@ final class MessageReader {
         return event;
     }
 
-    /** What cannot be read as a row is a row with the content as its only column. */
-    private OutboxEvent unread(byte[] content, Envelope envelope, Struct change) {
+    /** Wraps an unreadable message in a row with the single column {@code content}, so that it can become a dead letter. */
+    private OutboxEvent rawContentRow(byte[] content, Envelope envelope, Struct change) {
         Optional<String> text = text(content);
         Schema schema = SchemaBuilder.struct()
                 .field(CONTENT, text.isPresent() ? Schema.STRING_SCHEMA : Schema.BYTES_SCHEMA)

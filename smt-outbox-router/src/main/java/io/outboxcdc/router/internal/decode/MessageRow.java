@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Makes of a message's members the row that the connector would have delivered: columns have the types of the supplied
- * table. A member that is missing is NULL. Pure; one for each message.
+ * Converts the members of one logical message to the row that the connector would deliver for the shipped outbox table,
+ * with the same column types. A missing member becomes NULL. Has no side effects.
  */
 final class MessageRow {
 
@@ -34,14 +34,14 @@ final class MessageRow {
     private static final Schema JSON = Json.builder().optional().build();
     private static final Schema TIME = ZonedTimestamp.builder().optional().build();
 
-    /** PostgreSQL breaks its lines. */
+    /** PostgreSQL's {@code encode} inserts line breaks into base64, which Java's decoder rejects. */
     private static final Pattern LINE_BREAK = Pattern.compile("[\r\n]");
 
     private final Map<String, MessageMembers.Value> members;
-    private final Set<String> taken = new HashSet<>();
+    private final Set<String> usedNames = new HashSet<>();
     private final List<Cell> cells = new ArrayList<>();
 
-    /** A column of the row; rows of the same columns share a schema. */
+    /** A column's name and type. Rows with the same columns share a schema. */
     record Type(String name, Schema schema) {}
 
     private record Cell(Type type, @Nullable Object value) {}
@@ -68,20 +68,20 @@ final class MessageRow {
             row.text(List.of(columns.timestamp().get()), TIME);
         }
         if (columns.schemaVersion().isPresent()) {
-            row.whole(columns.schemaVersion().get(), Schema.OPTIONAL_INT32_SCHEMA);
+            row.integer(columns.schemaVersion().get(), Schema.OPTIONAL_INT32_SCHEMA);
         }
         for (Placement placement : columns.placed()) {
             if (placement.target() == Placement.Target.PARTITION) {
-                row.whole(placement.column(), Schema.OPTIONAL_INT64_SCHEMA);
+                row.integer(placement.column(), Schema.OPTIONAL_INT64_SCHEMA);
             } else if (!members.containsKey(placement.column())
-                    && !row.taken.contains(placement.column())
+                    && !row.usedNames.contains(placement.column())
                     && !columns.ignoreMissing()) {
                 throw new InvalidMessageException(
                         "the message has no field for a column that " + RouterOption.PLACEMENTS.key + " names");
             }
         }
         for (String name : members.keySet()) {
-            row.other(name);
+            row.inferred(name);
         }
         return row;
     }
@@ -96,7 +96,7 @@ final class MessageRow {
         return builder.build();
     }
 
-    /** NULL is left as it is: put in, it would be refused where the supplied table has NOT NULL. */
+    /** Leaves NULL columns unset, because {@code Struct.put} rejects null for the shipped table's NOT NULL columns. */
     Struct struct(Schema schema) {
         Struct struct = new Struct(schema);
         for (Cell cell : cells) {
@@ -129,15 +129,15 @@ final class MessageRow {
         if ((raw == null ? 0 : 1) + (text == null ? 0 : 1) + (base64 == null ? 0 : 1) > 1) {
             throw new InvalidMessageException("the message has more than one payload");
         }
-        taken.add(name + TEXT);
-        taken.add(name + BASE64);
+        usedNames.add(name + TEXT);
+        usedNames.add(name + BASE64);
         if (text != null) {
             add(name, Schema.OPTIONAL_STRING_SCHEMA, string(text));
         } else if (base64 != null) {
             String encoded = string(base64);
             add(name, Schema.OPTIONAL_BYTES_SCHEMA, encoded == null ? null : decoded(encoded));
         } else {
-            // JSON's null is a document like any other; no payload at all is NULL.
+            // JSON null is a valid payload. Only a missing member becomes SQL NULL.
             add(name, JSON, raw == null ? null : raw.raw());
         }
     }
@@ -158,7 +158,7 @@ final class MessageRow {
         }
     }
 
-    private void whole(String name, Schema schema) throws InvalidMessageException {
+    private void integer(String name, Schema schema) throws InvalidMessageException {
         MessageMembers.Value value = members.get(name);
         if (value == null || value.isNull()) {
             add(name, schema, null);
@@ -183,10 +183,10 @@ final class MessageRow {
         }
     }
 
-    /** A column without a meaning of its own has the type that its value shows. */
-    private void other(String name) {
+    /** Adds a member that is not yet a column, and infers the column's type from the JSON value. */
+    private void inferred(String name) {
         MessageMembers.Value value = members.get(name);
-        if (value == null || taken.contains(name)) {
+        if (value == null || usedNames.contains(name)) {
             return;
         }
         Long number = number(value);
@@ -202,7 +202,7 @@ final class MessageRow {
     }
 
     private void add(String name, Schema schema, @Nullable Object value) {
-        if (taken.add(name)) {
+        if (usedNames.add(name)) {
             cells.add(new Cell(new Type(name, schema), value));
         }
     }

@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 
 /**
- * One new row of the outbox. Reads columns when asked; a NULL is null, never the column's default.
+ * An inserted outbox row, whose columns are read on demand. NULL is returned as null, never as the column's default.
  *
- * @param table    where the columns are
- * @param row      the row; it is never changed
- * @param envelope where the parts of the change around the row are
- * @param change   the change around the row
+ * @param table the columns of {@code row}
+ * @param row the row, which is never modified
+ * @param envelope the reader for the fields of {@code change}
+ * @param change Debezium's change event that contains the row
  */
 public record OutboxEvent(OutboxTable table, Struct row, Envelope envelope, Struct change) implements Change {
 
@@ -30,12 +30,12 @@ public record OutboxEvent(OutboxTable table, Struct row, Envelope envelope, Stru
         return envelope.connector(change);
     }
 
-    /** Where the change stands among all others, in the connector's own notation. */
+    /** The change's position in the stream, as Debezium writes it in {@code source.sequence}. */
     public Optional<String> sequence() {
         return envelope.sequence(change);
     }
 
-    /** Whether it was a logical message: then there is no row in a table. */
+    /** Whether the event came from a logical decoding message, and so has no row in a table. */
     public boolean isMessage() {
         return envelope.isMessage();
     }

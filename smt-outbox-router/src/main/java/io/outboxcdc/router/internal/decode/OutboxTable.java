@@ -6,16 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The outbox table as one schema of its rows describes it: where each part of an event is found. Worked out once per
- * schema by {@link OutboxTableReader}.
+ * Maps the parts of an event to the columns of the outbox table. {@link OutboxTableReader} creates one per row schema.
  *
- * @param all           every column, in the table's order
- * @param timestamp     the column of the record's time, with the way to read it
- * @param spanContext   the stock router's tracing column
- * @param placedHeaders the columns that become headers as they are
- * @param envelope      what holds the payload, if columns are placed beside it
- * @param partition     the column that names the record's partition
- * @param untyped       the columns in use whose type was dropped, or that a held row lacks
+ * @param all every column, in the table's order
+ * @param timestamp the column for the record timestamp, and its format
+ * @param spanContext the stock router's tracing column
+ * @param placedHeaders the columns that are copied to headers unchanged
+ * @param envelope wraps the payload, if any column has the placement {@code envelope}
+ * @param partition the column for the record's partition
+ * @param untyped the columns in use whose PostgreSQL type was dropped, or that a held row lacks
  */
 public record OutboxTable(
         List<Column> all,
@@ -32,7 +31,7 @@ public record OutboxTable(
         Optional<Column> partition,
         List<Column> untyped) {
 
-    /** A column in use whose value is lost, or would change if it were taken as text. */
+    /** Finds an {@code untyped} column that makes the row unusable: its value is missing, or would change if read as text. */
     public Optional<Column> undecodable(Struct row) {
         return untyped.isEmpty()
                 ? Optional.empty()

@@ -14,25 +14,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds the outbox's columns in the schema of a row, or reports all that are missing or of a type that does not do. */
+/** Finds the outbox's columns in a row schema, and reports all missing columns and unsupported types together. */
 final class OutboxTableReader {
 
-    private static final Set<Schema.Type> WHOLE_NUMBERS =
+    private static final Set<Schema.Type> INTEGER_TYPES =
             EnumSet.of(Schema.Type.INT8, Schema.Type.INT16, Schema.Type.INT32, Schema.Type.INT64);
-    private static final Set<Schema.Type> VERSIONS = EnumSet.of(Schema.Type.INT8, Schema.Type.INT16, Schema.Type.INT32);
+    private static final Set<Schema.Type> VERSION_TYPES =
+            EnumSet.of(Schema.Type.INT8, Schema.Type.INT16, Schema.Type.INT32);
     private static final Set<Schema.Type> HEADERS = EnumSet.of(Schema.Type.STRING, Schema.Type.MAP);
 
     private final Schema rows;
     private final List<String> problems = new ArrayList<>();
 
-    /** One entry for each use: a column may serve several options. */
+    /** The columns that are unusable or whose type was dropped. A column appears once for each option that uses it. */
     private final List<Column> untyped = new ArrayList<>();
 
     private OutboxTableReader(Schema rows) {
         this.rows = rows;
     }
 
-    /** @throws DataException if the table cannot be an outbox under these settings: the task has to stop */
+    /** @throws DataException if the table does not match the configured columns, which must fail the task */
     static OutboxTable read(Schema rows, Settings.Columns names, String tableName) {
         OutboxTableReader reader = new OutboxTableReader(rows);
         OutboxTable table = reader.table(names);
@@ -64,16 +65,16 @@ final class OutboxTableReader {
         Column key = essential(RouterOption.EVENT_KEY, names.key());
         Column type = essential(RouterOption.ROUTE_BY, names.aggregateType());
         Column payload = essential(RouterOption.PAYLOAD, List.of(names.payload()));
-        mustBe(RouterOption.ROUTE_BY, type, EnumSet.of(Schema.Type.STRING), "text");
+        requireType(RouterOption.ROUTE_BY, type, EnumSet.of(Schema.Type.STRING), "text");
 
         Optional<Column> eventType =
                 names.eventType().isEmpty() ? Optional.empty() : required(RouterOption.EVENT_TYPE, names.eventType());
         Optional<Column> headers = names.headers().flatMap(name -> required(RouterOption.HEADERS, List.of(name)));
-        headers.ifPresent(column -> mustBe(RouterOption.HEADERS, column, HEADERS, "json, jsonb, text or hstore"));
+        headers.ifPresent(column -> requireType(RouterOption.HEADERS, column, HEADERS, "json, jsonb, text or hstore"));
         Optional<OutboxTable.TimeColumn> timestamp = names.timestamp()
                 .flatMap(name -> required(RouterOption.TIMESTAMP, List.of(name)))
                 .flatMap(this::timeColumn);
-        // Named by default, so a table without it is no fault.
+        // This option has a default column name, so a table without that column is valid.
         Optional<Column> spanContext =
                 find(names.spanContext()).filter(column -> column.schema().type() == Schema.Type.STRING);
         List<OutboxTable.PlacedColumn> placedHeaders = placed(names, Placement.Target.HEADER);
@@ -111,30 +112,31 @@ final class OutboxTableReader {
                 .toList();
     }
 
-    /** There is one as soon as the option asks for it, also where its columns are missing and may be. */
+    /** Any {@code envelope} placement creates an envelope, even if all its columns are missing and ignored. */
     private Optional<PayloadEnvelope> envelope(Settings.Columns names) {
         if (names.placed().stream().noneMatch(placement -> placement.target() == Placement.Target.ENVELOPE)) {
             return Optional.empty();
         }
         Optional<Column> version =
                 names.schemaVersion().flatMap(name -> required(RouterOption.SCHEMA_VERSION, List.of(name)));
-        version.ifPresent(column -> mustBe(RouterOption.SCHEMA_VERSION, column, VERSIONS, "smallint or integer"));
+        version.ifPresent(
+                column -> requireType(RouterOption.SCHEMA_VERSION, column, VERSION_TYPES, "smallint or integer"));
         return Optional.of(new PayloadEnvelope(rows.name(), placed(names, Placement.Target.ENVELOPE), version));
     }
 
-    /** Of several placed partitions the last counts, as in the stock router. */
+    /** If several columns have the placement {@code partition}, the last one wins, as in the stock router. */
     private Optional<Column> partition(Settings.Columns names) {
         Optional<Column> partition = placed(names, Placement.Target.PARTITION).stream()
                 .map(OutboxTable.PlacedColumn::column)
                 .reduce((earlier, later) -> later);
-        partition.ifPresent(column -> mustBe(RouterOption.PLACEMENTS, column, WHOLE_NUMBERS, "an integer type"));
+        partition.ifPresent(column -> requireType(RouterOption.PLACEMENTS, column, INTEGER_TYPES, "an integer type"));
         return partition;
     }
 
     private Optional<OutboxTable.TimeColumn> timeColumn(Column column) {
         Optional<TimeFormat> format = TimeFormat.of(column.schema());
         if (format.isEmpty()) {
-            mustBe(RouterOption.TIMESTAMP, column, Set.of(), "timestamptz or timestamp");
+            requireType(RouterOption.TIMESTAMP, column, Set.of(), "timestamptz or timestamp");
         }
         return format.map(known -> new OutboxTable.TimeColumn(column, known));
     }
@@ -164,7 +166,7 @@ final class OutboxTableReader {
         return column;
     }
 
-    private void mustBe(RouterOption option, Column column, Set<Schema.Type> types, String wanted) {
+    private void requireType(RouterOption option, Column column, Set<Schema.Type> types, String wanted) {
         Schema schema = column.schema();
         if (!types.contains(schema.type()) && !column.hasDroppedType()) {
             unusable(column.name());

@@ -3,10 +3,10 @@ package io.outboxcdc.router.internal.decode;
 import java.util.Optional;
 
 /**
- * Where a change comes from, as far as its {@code source} block tells.
+ * The origin of a change, from its {@code source} block.
  *
- * @param table       the table, else what the name of the envelope's schema says
- * @param lsn         the position in the WAL, in PostgreSQL's own notation such as {@code 0/16B3748}
+ * @param table the source table, or else the table in the name of the envelope's schema
+ * @param lsn the WAL position in PostgreSQL's notation, such as {@code 0/16B3748}
  * @param transaction the transaction's id
  */
 public record SourcePosition(Optional<TableName> table, Optional<String> lsn, Optional<String> transaction) {

@@ -17,12 +17,12 @@ final class TableFilter {
         this.tables = tables;
     }
 
-    boolean takesEveryTable() {
+    boolean includesEveryTable() {
         return tables.isEmpty();
     }
 
     boolean includes(TableName table) {
-        return takesEveryTable() || known.get(table, this::matches);
+        return includesEveryTable() || known.get(table, this::matches);
     }
 
     private boolean matches(TableName table) {

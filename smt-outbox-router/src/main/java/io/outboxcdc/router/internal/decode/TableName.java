@@ -4,12 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Optional;
 
-/** A table as PostgreSQL names it. */
+/** A schema-qualified table name. */
 public record TableName(String schema, String table) {
 
     /**
-     * The table in a name that Debezium has made of {@code prefix.schema.table}, such as a topic or the name of a key or
-     * envelope schema without its last part. The prefix may hold dots; a table's name that holds one is not told apart.
+     * Extracts the table from Debezium's {@code prefix.schema.table}: a topic name, or a schema name without its
+     * {@code .Key} or {@code .Envelope} suffix. The prefix may contain dots, but a table name with a dot is split
+     * incorrectly.
      */
     static Optional<TableName> lastPartsOf(@Nullable String name) {
         if (name == null) {

@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The shapes in which Debezium delivers {@code timestamp} and {@code timestamptz}, for each {@code time.precision.mode}
+ * The formats in which Debezium delivers {@code timestamp} and {@code timestamptz}, for each {@code time.precision.mode}
  * (<a href="https://debezium.io/documentation/reference/stable/connectors/postgresql.html#postgresql-temporal-types">
- * temporal types</a>). A {@code timestamp} without zone is taken for UTC, as Debezium does.
+ * temporal types</a>). A {@code timestamp} without zone is read as UTC, as Debezium does.
  */
 public enum TimeFormat {
     MILLIS(Timestamp.SCHEMA_NAME),
