@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/** A part as a process that this JVM started. */
+/** A component of the stack, running as a child process of this JVM. */
 final class ChildProcess implements StackProcess {
 
     private static final long POLL_MS = 50;
-    private static final Duration KILL_BOUND = Duration.ofSeconds(20);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
 
     private final Part part;
     private final Guardian guardian;
@@ -50,9 +50,9 @@ final class ChildProcess implements StackProcess {
         if (!isAlive()) {
             return;
         }
-        if (!Descendants.killWith(current(), KILL_BOUND)) {
-            throw new StackException(
-                    "%s still has child processes %d s after SIGKILL.".formatted(part.name(), KILL_BOUND.toSeconds()));
+        if (!Descendants.killWith(current(), KILL_TIMEOUT)) {
+            throw new StackException("%s still has child processes %d s after SIGKILL."
+                    .formatted(part.name(), KILL_TIMEOUT.toSeconds()));
         }
         forgetFrozenChildren();
     }
@@ -60,7 +60,7 @@ final class ChildProcess implements StackProcess {
     @Override
     public void freeze() {
         long pid = current().pid();
-        // The parent first: it starts no more children then.
+        // Freeze the parent first, so that it starts no more children.
         Signals.freeze(List.of(pid));
         List<Long> children = Descendants.of(current()).pids();
         children.forEach(child -> guardian.watch(child, "KILL"));
@@ -84,7 +84,7 @@ final class ChildProcess implements StackProcess {
         Process last = current();
         Signals.send(part.stopSignal(), List.of(last.pid()));
         try {
-            if (last.waitFor(Part.STOP_BOUND.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (last.waitFor(Part.STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 return;
             }
         } catch (InterruptedException e) {
@@ -98,14 +98,14 @@ final class ChildProcess implements StackProcess {
         Process started = launch();
         long begin = System.nanoTime();
         try {
-            while (!part.answers().getAsBoolean()) {
+            while (!part.isReady().getAsBoolean()) {
                 Duration took = Duration.ofNanos(System.nanoTime() - begin);
                 if (started.waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
                     throw failure("it ended with exit code %d after %.1f s"
                             .formatted(started.exitValue(), took.toMillis() / 1000.0));
                 }
-                if (took.compareTo(Part.START_BOUND) > 0) {
-                    throw failure("it did not answer within %d s".formatted(Part.START_BOUND.toSeconds()));
+                if (took.compareTo(Part.START_TIMEOUT) > 0) {
+                    throw failure("it did not answer within %d s".formatted(Part.START_TIMEOUT.toSeconds()));
                 }
             }
         } catch (InterruptedException e) {
@@ -123,7 +123,7 @@ final class ChildProcess implements StackProcess {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(part.log().toFile()));
         builder.environment().putAll(part.environment());
-        Process started = guardian.launch(builder, part.lastSignal());
+        Process started = guardian.launch(builder, part.killSignal());
         process = started;
         return started;
     }

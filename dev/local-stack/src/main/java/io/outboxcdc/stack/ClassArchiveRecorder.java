@@ -5,15 +5,15 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * The last step of the build: starts broker and worker once, and lets them write down which classes they load. Does
- * nothing when no jar has changed since. Not for users.
+ * A build step that starts a broker and a worker once to record their class data sharing (CDS) archives. It does
+ * nothing if the archives are newer than all jars. Not for users.
  */
 public final class ClassArchiveRecorder {
 
     private ClassArchiveRecorder() {}
 
     /**
-     * Never fails: without archives a stack takes longer to start, and that is all.
+     * Reports a failure without failing the build, because a missing archive only slows startup.
      *
      * @param args the project's root folder
      */

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Archives of the classes that broker and worker load, read and verified beforehand: they spare a third of the
- * processor time of a start. The JVM ignores an archive that does not fit its class path, so these are a help only.
+ * Class data sharing (CDS) archives for the broker and the worker, which save a third of their startup CPU time. They
+ * are optional: the JVM ignores an archive that does not match its class path.
  *
- * @param folder one for each Java version, since a JVM reads its own archives only
+ * @param folder specific to the Java version, because a JVM cannot read the archives of another
  * @see <a href="https://openjdk.org/jeps/350">JEP 350, dynamic CDS archives</a>
  */
 record ClassArchives(Path folder) {
@@ -23,7 +23,7 @@ record ClassArchives(Path folder) {
                 runtime.classArchives().resolve(Runtime.version().toString()));
     }
 
-    /** What makes a JVM use the archive of a part, if there is one. */
+    /** The JVM options that load a component's archive; empty if it has none. */
     List<String> flagsToUse(String part) {
         Path file = file(part);
         return Files.exists(file)
@@ -31,12 +31,12 @@ record ClassArchives(Path folder) {
                 : List.of();
     }
 
-    /** What makes a JVM write the archive of a part at its orderly end. */
+    /** The JVM options that write a component's archive at a clean exit. */
     List<String> flagsToRecord(String part) {
         return List.of("-XX:ArchiveClassesAtExit=" + file(part), "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
     }
 
-    /** Whether there is one for each part, and none is older than a jar of the class path. */
+    /** Whether every component has an archive, and none is older than any of the jars. */
     boolean areUpToDate(List<Path> jars) throws IOException {
         FileTime newestJar = FileTime.fromMillis(0);
         for (Path jar : jars) {
@@ -52,7 +52,7 @@ record ClassArchives(Path folder) {
         return true;
     }
 
-    /** Removes what there is, so that it can be recorded anew. */
+    /** Deletes the archives, so that they can be recorded again. */
     void clear() throws IOException {
         Files.createDirectories(folder);
         for (String part : PARTS) {

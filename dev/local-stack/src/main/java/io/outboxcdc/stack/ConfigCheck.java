@@ -5,15 +5,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a worker says of a configuration before it is put.
+ * The result of a worker's validation of a connector configuration.
  *
- * @param knownKeys all keys that connector, transforms and converters declare: others are typing errors, which
- *     Connect itself does not report
- * @param problems the error messages by key; none when all is well
+ * @param knownKeys the keys that the connector, transforms and converters declare. Any other key is a typo, which
+ *     Connect does not report
+ * @param problems the error messages by key; empty if the configuration is valid
  */
 public record ConfigCheck(Set<String> knownKeys, Map<String, List<String>> problems) {
 
-    /** Copies both. */
+    /** Makes immutable copies of the collections. */
     public ConfigCheck {
         knownKeys = Set.copyOf(knownKeys);
         problems = Map.copyOf(problems);

@@ -49,7 +49,7 @@ public final class ConnectRest {
         return client.isReady();
     }
 
-    /** Waits until {@link #isReady()}; answers whether it is. */
+    /** Waits until the worker {@linkplain #isReady() is ready}. Returns false on timeout. */
     public boolean awaitReady(Duration atMost) {
         return Poll.until(this::isReady, atMost);
     }
@@ -68,20 +68,20 @@ public final class ConnectRest {
     }
 
     /**
-     * Creates a connector that does not start, so that the offsets can be seen which one of its name has left behind.
+     * Creates a stopped connector, which gives access to the offsets of a deleted connector with the same name.
      *
-     * @throws StackException also when there is one of this name
+     * @throws StackException if the connector already exists, or the request fails
      */
     public void createStopped(String name, String config) {
         run(() -> client.createStopped(name, object(config)));
     }
 
-    /** Ends all tasks of a connector, and returns when none is left; its offsets stay and can be changed. */
+    /** Stops a connector and waits for its tasks to end. Its offsets are kept, and can then be changed. */
     public void stop(String name) {
         run(() -> client.stop(name));
     }
 
-    /** Lets a connector's tasks wait; they keep their slot. */
+    /** Pauses a connector. Its tasks stay connected to their slot. */
     public void pause(String name) {
         run(() -> client.pause(name));
     }
@@ -103,21 +103,20 @@ public final class ConnectRest {
         run(() -> client.send("PATCH", ConnectClient.path(name) + "/offsets", object(offsets)));
     }
 
-    /** Forgets the stored offsets of a stopped connector. */
+    /** Deletes the stored offsets of a stopped connector. */
     public void deleteOffsets(String name) {
         run(() -> client.deleteOffsets(name));
     }
 
-    /** The status; empty when there is no such connector, or the worker has not heard of its state yet. */
+    /** The connector's status; empty if the connector does not exist or has not reported a state yet. */
     public Optional<ConnectorStatus> status(String name) {
         return call(() -> client.status(name)).map(ConnectRest::status);
     }
 
     /**
-     * Waits until the connector and all its tasks run.
+     * Waits until the connector and all its tasks are running, and returns that status.
      *
-     * @return the status then
-     * @throws StackException if one of them fails, with the root cause in its first line, or the time is over
+     * @throws StackException on timeout, or if the connector or a task fails; the first line then names the root cause
      */
     public ConnectorStatus awaitRunning(String name, Duration atMost) {
         RetryPolicy<Optional<ConnectorStatus>> untilDecided = RetryPolicy.<Optional<ConnectorStatus>>builder()
@@ -136,12 +135,12 @@ public final class ConnectRest {
                                 last.map(ConnectorStatus::states).orElse("the worker reports no status"))));
     }
 
-    /** Deletes a connector; its offsets stay. Answers whether there was one. */
+    /** Deletes a connector but keeps its offsets. Returns whether it existed. */
     public boolean delete(String name) {
         return call(() -> client.delete(name));
     }
 
-    /** Starts a connector and all its tasks again. */
+    /** Restarts a connector and all its tasks. */
     public void restart(String name) {
         run(() -> client.send("POST", ConnectClient.path(name) + "/restart?includeTasks=true&onlyFailed=false"));
     }
@@ -158,7 +157,7 @@ public final class ConnectRest {
         return plugins;
     }
 
-    /** Lets the worker check a configuration that is not put. */
+    /** Validates a configuration on the worker without deploying it. */
     public ConfigCheck validate(String name, String config) {
 
         Set<String> known = new HashSet<>();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
-/** A distributed Connect worker: the project's own worker settings, and what workers alone on a machine need. */
+/** A distributed Connect worker with the shipped settings, adjusted for a stack on one machine. */
 final class ConnectWorker {
 
     static final String NAME = "Kafka Connect";
@@ -21,7 +21,7 @@ final class ConnectWorker {
     private final StackOptions options;
     private final ConnectRest rest;
 
-    /** The worker of this number, from 1 on. */
+    /** Workers are numbered from 1. */
     ConnectWorker(
             int number, Path workFolder, RuntimeFolder runtime, Ports ports, JavaCommand java, StackOptions options) {
         this.number = number;
@@ -41,7 +41,7 @@ final class ConnectWorker {
         return URI.create("http://" + Ports.local(ports.connect().get(number - 1)));
     }
 
-    /** The process; {@code database} is what the connector configurations find in the environment. */
+    /** Prepares the worker's process, which gets {@code database} in the {@code OUTBOX_DB_*} variables. */
     ChildProcess process(WorkFolder workFolder, Guardian guardian, PostgresAddress database) {
         Path properties = folder.resolve("worker.properties");
         PropertiesFile.write(properties, settings());
@@ -82,10 +82,10 @@ final class ConnectWorker {
                 "config.providers.file.param.allowed.paths",
                 folder.toString()));
         settings.putAll(Map.of("offset.storage.partitions", "1", "status.storage.partitions", "1"));
-        // It is started before the broker listens, and looks again often; the default goes up to a second and more.
+        // The worker starts before the broker listens. The default backoff would delay it by a second or more.
         settings.put("reconnect.backoff.max.ms", "100");
-        // A worker killed and started again waits for its former self to be given up: by the session's time, or,
-        // when it was killed during or soon after a join, by the rebalance's. The default of that is a minute.
+        // A killed worker can rejoin only after its old membership expires. That takes the session timeout or, if it
+        // died during or soon after a join, the rebalance timeout, which defaults to a minute.
         settings.putAll(Map.of(
                 "session.timeout.ms", "5000",
                 "heartbeat.interval.ms", "1000",

@@ -5,14 +5,14 @@ import io.outboxcdc.admin.connect.Poll;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Starts a connector's task anew, and returns when that one delivers. */
+/** Starts or restarts a connector's task, and waits until the new task delivers. */
 public final class ConnectorStart {
 
     private final ConnectRest connect;
     private final String name;
     private final DeliverySign sign;
 
-    /** For the connector {@code name}. */
+    /** Uses {@code sign} to detect that the connector {@code name} delivers. */
     public ConnectorStart(ConnectRest connect, String name, DeliverySign sign) {
         this.connect = connect;
         this.name = name;
@@ -20,9 +20,9 @@ public final class ConnectorStart {
     }
 
     /**
-     * Does what starts the task, such as a PUT or a restart, and waits until it delivers.
+     * Runs an action that starts the task, such as a deployment or a restart, and waits until the task delivers.
      *
-     * @throws StackException if the connector or a task fails, with the root cause in its first line, or the time is over
+     * @throws StackException on timeout, or if the connector or a task fails; the first line then names the root cause
      */
     public void by(Runnable cause, Duration atMost) {
         if (!isSeenBy(cause, atMost)) {
@@ -33,10 +33,12 @@ public final class ConnectorStart {
     }
 
     /**
-     * The same where the sign may be missing though the connector is sound, since there is nothing to deliver.
+     * Like {@link #by}, but tolerates a running connector that shows no progress, because it may have nothing to
+     * deliver.
      *
-     * @return whether it was seen to deliver
-     * @throws StackException if the connector or a task fails, with the root cause in its first line, or does not run in time
+     * @return whether delivery was observed
+     * @throws StackException if the connector is not running in time, or if it or a task fails; the first line then
+     *     names the root cause
      */
     public boolean isSeenBy(Runnable cause, Duration atMost) {
         Optional<String> before = sign.look();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What Connect says of a connector. It says {@code RUNNING} for a while after a task, or the whole worker, has died.
+ * A connector's status in Connect. It stays {@code RUNNING} for a while after a task, or the whole worker, has died.
  *
  * @param state such as {@code RUNNING} or {@code FAILED}
  * @param trace the stack trace of a failure, else empty
@@ -18,24 +18,24 @@ public record ConnectorStatus(String name, String state, String worker, String t
         tasks = List.copyOf(tasks);
     }
 
-    /** One task of the connector; fields as those of the connector itself. */
+    /** The status of one task. The fields have the same meaning as the connector's. */
     public record Task(int id, String state, String worker, String trace) {}
 
-    /** Whether the connector and each of its tasks, of which there is one at least, are {@code RUNNING}. */
+    /** Whether the connector is {@code RUNNING} and has at least one task, and all its tasks are running too. */
     public boolean isRunning() {
         return state.equals("RUNNING")
                 && !tasks.isEmpty()
                 && tasks.stream().allMatch(task -> task.state().equals("RUNNING"));
     }
 
-    /** Whether the connector or one of its tasks is {@code FAILED}; Connect leaves it so. */
+    /** Whether the connector or one of its tasks is {@code FAILED}. Connect does not restart either by itself. */
     public boolean hasFailed() {
         return state.equals("FAILED")
                 || tasks.stream().anyMatch(task -> task.state().equals("FAILED"));
     }
 
     /**
-     * A failed task stays failed: whoever waits for what it should bring need not wait any longer.
+     * Lets a caller stop waiting for events, because a failed task does not recover by itself.
      *
      * @throws StackException when the connector or a task has failed; the message has the redacted causes
      */

@@ -7,25 +7,25 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * Something that changes when a new task of a connector begins to deliver. Connect says {@code RUNNING} as soon as it has
- * started a task, and for half a minute after one has died.
+ * A value that changes when a connector's new task starts to deliver. Connect's status cannot show that: it is
+ * {@code RUNNING} as soon as a task has started, and for half a minute after one has died.
  */
 @FunctionalInterface
 public interface DeliverySign {
 
     /**
-     * What is seen now; empty when nothing is.
+     * Reads the current value; empty if there is none yet.
      *
-     * @throws StackException when it cannot be looked at
+     * @throws StackException if the value cannot be read
      */
     Optional<String> look();
 
-    /** The server's process that sends what is in the slot: each task has one of its own. */
+    /** The process id of the slot's WAL sender, which differs for each new task. */
     static DeliverySign inSlot(PostgresAddress database, String slot) {
         return of(database, slot, "active_pid");
     }
 
-    /** How far the slot is confirmed. Each heartbeat moves it, once what lies before has reached Kafka. */
+    /** The slot's confirmed position. Each heartbeat advances it once the earlier records have reached Kafka. */
     static DeliverySign inConfirmed(PostgresAddress database, String slot) {
         return of(database, slot, "confirmed_flush_lsn");
     }

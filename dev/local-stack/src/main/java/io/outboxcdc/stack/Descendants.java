@@ -6,7 +6,7 @@ import dev.failsafe.RetryPolicy;
 import java.time.Duration;
 import java.util.List;
 
-/** The processes beneath a process, such as PostgreSQL's backends, at one moment. */
+/** A snapshot of a process's descendants, such as PostgreSQL's backends. */
 record Descendants(List<ProcessHandle> handles) {
 
     private static final Duration POLL = Duration.ofMillis(10);
@@ -15,9 +15,9 @@ record Descendants(List<ProcessHandle> handles) {
         return new Descendants(process.descendants().toList());
     }
 
-    /** SIGKILL to a process of ours and all beneath it; answers whether all are gone by then. */
+    /** Sends SIGKILL to a child process and its descendants. Returns whether all of them exited in time. */
     static boolean killWith(Process process, Duration atMost) {
-        // Stopped, it starts no child between the look at its children and its end.
+        // Freeze the process, so that it cannot start another child after its children are listed.
         Signals.freeze(List.of(process.pid()));
         Descendants children = of(process);
         process.destroyForcibly();
@@ -35,8 +35,8 @@ record Descendants(List<ProcessHandle> handles) {
     }
 
     /**
-     * Waits until all are gone; answers whether they are. {@link ProcessHandle#onExit()} would look at processes that
-     * are not our own children only every few seconds.
+     * Waits until all descendants have exited, and returns false on timeout. It polls, because
+     * {@link ProcessHandle#onExit()} checks processes other than direct children only every few seconds.
      */
     boolean awaitEnd(Duration atMost) {
         RetryPolicy<Boolean> untilGone = RetryPolicy.<Boolean>builder()
@@ -48,7 +48,7 @@ record Descendants(List<ProcessHandle> handles) {
         return Failsafe.with(untilGone).get(() -> handles.stream().allMatch(Descendants::isGone));
     }
 
-    /** In a container whose first process does not care for orphans, a killed one stays as a zombie for good. */
+    /** A zombie counts as exited, because it remains forever in a container whose PID 1 does not reap orphans. */
     private static boolean isGone(ProcessHandle handle) {
         return !handle.isAlive()
                 || ProcessState.of(handle.pid())

@@ -1,15 +1,14 @@
 package io.outboxcdc.stack;
 
 /**
- * What may be done to a database that was there before the stack. An embedded database is the stack's own and needs none
- * of this.
+ * What the user allows the stack to do to an existing database. The embedded database needs no consent.
  *
- * @param applySql the scripts of {@code sql/} may be applied; without, they must have been applied before
- * @param takeSlot the events that wait in a slot that is there already may be delivered to the stack's Kafka, which goes
- *     when the stack goes: no other connector will see them
+ * @param applySql whether to apply the scripts of {@code sql/}; if false, they must already be applied
+ * @param takeSlot whether to consume an existing slot. Its pending events then go to the stack's temporary Kafka, and
+ *     no other connector will receive them
  */
 public record GivenDatabaseConsent(boolean applySql, boolean takeSlot) {
 
-    /** Nothing is made and nothing is taken. */
+    /** Allows neither applying the scripts nor consuming an existing slot. */
     public static final GivenDatabaseConsent NONE = new GivenDatabaseConsent(false, false);
 }

@@ -10,26 +10,26 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** Looks whether a PostgreSQL that the stack did not start can carry an outbox connector. */
+/** Checks that an existing PostgreSQL server is suitable for an outbox connector. */
 final class GivenPostgres {
 
     private GivenPostgres() {}
 
     /**
-     * Checks before anything is started.
+     * Checks the server before any component is started.
      *
-     * @throws StackException if the server cannot be reached, the polling relay publishes its outbox, or it writes no logical
-     *     WAL
+     * @throws StackException if the server is unreachable, the polling relay publishes its outbox, or {@code wal_level}
+     *     is not {@code logical}
      */
     static void check(PostgresAddress address) {
         String walLevel;
-        boolean ofRelay;
+        boolean publishedByRelay;
         try (Connection connection = address.connect();
                 Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery("SHOW wal_level")) {
             result.next();
             walLevel = result.getString(1);
-            ofRelay = new CatalogReader(connection).isOfRelay(TableId.parse("outbox"));
+            publishedByRelay = new CatalogReader(connection).isOfRelay(TableId.parse("outbox"));
         } catch (SQLException e) {
             String hint =
                     address.password().isEmpty() ? " No password was given: set it in the URL or in PGPASSWORD." : "";
@@ -39,7 +39,7 @@ final class GivenPostgres {
             throw new StackException(
                     "PostgreSQL cannot be reached at %s: %s%s".formatted(address, firstLine(e), hint), e);
         }
-        if (ofRelay) {
+        if (publishedByRelay) {
             throw new StackException(
                     ("The polling relay publishes public.outbox in %s, so a connector must not also read it. Pass"
                                     + " --bootstrap-servers to run the demo against the relay's Kafka, or see"
@@ -54,9 +54,9 @@ final class GivenPostgres {
     }
 
     /**
-     * Sees that no other pipeline's events would be taken from it: what a slot holds is delivered once.
+     * Protects another pipeline's events, because a slot delivers each change to only one consumer.
      *
-     * @throws StackException if the database has the slot already
+     * @throws StackException if the slot already exists in the database
      */
     static void checkNoSlotIsTaken(PostgresAddress address, String slot) {
         try (Connection connection = address.connect();

@@ -14,18 +14,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Starts all processes of one stack, and sees that none outlives this JVM, even when it is killed by SIGKILL: a small
- * shell reads, from a pipe that only this JVM holds open, which processes there are; when the pipe closes without a
- * farewell, it kills them and deletes the temporary folder.
+ * Starts the processes of one stack and ensures that none outlives this JVM, even after a SIGKILL. A watchdog shell
+ * reads their ids from a pipe that only this JVM holds open. If the pipe closes without a {@code release} command, the
+ * shell kills the processes and deletes the temporary folder.
  *
- * <p>Where {@code setsid} exists (Linux), each child has a session of its own, so that Ctrl-C in a terminal reaches
- * this JVM alone, which then stops the parts in order. Thread-safe.
+ * <p>Where {@code setsid} exists (Linux), each child runs in its own session. Ctrl-C then reaches only this JVM, which
+ * stops the components in order. Thread-safe.
  */
 final class Guardian implements AutoCloseable {
 
     /**
-     * Lines read: {@code watch SIGNAL PID}, {@code forget SIGNAL PID}, {@code release}. Arguments: the folder to
-     * delete or nothing, PostgreSQL's data folder.
+     * The watchdog reads the commands {@code watch SIGNAL PID}, {@code forget SIGNAL PID} and {@code release}. Its
+     * arguments are the folder to delete, which may be empty, and PostgreSQL's data directory.
      */
     private static final String SCRIPT = """
             trap '' INT TERM HUP
@@ -53,19 +53,19 @@ final class Guardian implements AutoCloseable {
             done
             """;
 
-    private static final Duration KILL_BOUND = Duration.ofSeconds(5);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
 
     private final Process shell;
-    private final Writer orders;
+    private final Writer commands;
     private final List<String> sessionPrefix;
     private final Set<Process> alive = ConcurrentHashMap.newKeySet();
     private boolean closing;
 
     /**
-     * Starts to watch.
+     * Starts the watchdog shell.
      *
-     * @param workFolder deleted when this JVM is killed, if it is a temporary one
-     * @param postgresData PostgreSQL's data folder, there or not
+     * @param workFolder if temporary, it is deleted when this JVM is killed
+     * @param postgresData PostgreSQL's data directory, which need not exist
      */
     Guardian(WorkFolder workFolder, Path postgresData) {
         sessionPrefix = onPath("setsid") ? List.of("setsid") : List.of();
@@ -85,17 +85,17 @@ final class Guardian implements AutoCloseable {
         } catch (IOException e) {
             throw new StackException("No shell could be started: " + e.getMessage(), e);
         }
-        orders = shell.outputWriter(StandardCharsets.US_ASCII);
+        commands = shell.outputWriter(StandardCharsets.US_ASCII);
     }
 
     /**
-     * Starts a process.
+     * Starts a process and registers it with the watchdog.
      *
-     * @param lastSignal what ends it, if this JVM cannot: {@code KILL}, or {@code QUIT} for PostgreSQL, which then
-     *     frees its shared memory
+     * @param killSignal what the watchdog sends if this JVM dies: {@code KILL}, or {@code QUIT} for PostgreSQL, which
+     *     then frees its shared memory
      * @throws StackException if the command cannot be run, or the stack is being stopped
      */
-    synchronized Process launch(ProcessBuilder builder, String lastSignal) {
+    synchronized Process launch(ProcessBuilder builder, String killSignal) {
         if (closing) {
             throw new StackException("The stack is being stopped.");
         }
@@ -104,10 +104,10 @@ final class Guardian implements AutoCloseable {
         try {
             Process process = builder.command(command).start();
             alive.add(process);
-            watch(process.pid(), lastSignal);
+            watch(process.pid(), killSignal);
             CompletableFuture<Void> unused = process.onExit().thenRun(() -> {
                 alive.remove(process);
-                forget(process.pid(), lastSignal);
+                forget(process.pid(), killSignal);
             });
             return process;
         } catch (IOException e) {
@@ -115,41 +115,41 @@ final class Guardian implements AutoCloseable {
         }
     }
 
-    /** Adds a process that was not started here: a frozen child of a child would not notice its parent's end. */
-    void watch(long pid, String lastSignal) {
-        order("watch " + lastSignal + " " + pid);
+    /** Registers a process with the watchdog. A frozen grandchild needs this, because it cannot notice its parent's exit. */
+    void watch(long pid, String killSignal) {
+        send("watch " + killSignal + " " + pid);
     }
 
     /** Undoes {@link #watch}. */
-    void forget(long pid, String lastSignal) {
-        order("forget " + lastSignal + " " + pid);
+    void forget(long pid, String killSignal) {
+        send("forget " + killSignal + " " + pid);
     }
 
-    /** Lets no further process start. */
+    /** Makes every later {@link #launch} fail. */
     synchronized void refuseLaunches() {
         closing = true;
     }
 
-    /** Kills what still runs, with its children: those of initdb would go on writing. */
-    void killRest() {
-        alive.forEach(process -> Descendants.killWith(process, KILL_BOUND));
+    /** Kills the remaining processes with their descendants, because the children of initdb would keep writing. */
+    void killRemaining() {
+        alive.forEach(process -> Descendants.killWith(process, KILL_TIMEOUT));
     }
 
-    /** Kills what still runs, and ends the watch. */
+    /** Kills the remaining processes and stops the watchdog. */
     @Override
     public void close() {
         refuseLaunches();
-        killRest();
-        order("release - -");
+        killRemaining();
+        send("release - -");
         shell.onExit().join();
     }
 
-    private synchronized void order(String line) {
+    private synchronized void send(String line) {
         try {
-            orders.write(line + "\n");
-            orders.flush();
+            commands.write(line + "\n");
+            commands.flush();
         } catch (IOException e) {
-            // The shell has been killed by somebody. The stack works without it; it only lost its last safeguard.
+            // The watchdog was killed. The stack still works, but nothing cleans up if this JVM is killed too.
             return;
         }
     }

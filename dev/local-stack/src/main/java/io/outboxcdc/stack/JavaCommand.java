@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * How a JVM is started for a broker or a worker: the same Java as this one.
+ * Builds the command line of a broker or worker, which runs on the same Java runtime as this JVM.
  *
- * @param classPaths by the name of the class archive
- * @param recording whether class archives are written in place of being used
+ * @param classPaths each component's class path, keyed by the name of its class archive
+ * @param recording whether the JVM writes its class archive instead of loading it
  */
 record JavaCommand(Map<String, String> classPaths, ClassArchives archives, boolean recording) {
 
-    /** Log4j takes a comma for the end of the address. */
+    /** Commas are escaped, because Log4j treats them as separators between configuration URLs. */
     private static final String LOG = String.valueOf(JavaCommand.class.getResource("child-log4j2.properties"))
             .replace(",", "%2C");
 
@@ -28,8 +28,8 @@ record JavaCommand(Map<String, String> classPaths, ClassArchives archives, boole
     }
 
     /**
-     * Runs {@code mainClass}; {@code archive} names the class archive. Temporary files go into {@code folder}: a JVM
-     * that is killed leaves the native libraries there that it has unpacked.
+     * The command that runs {@code mainClass} with the class archive named {@code archive}. Temporary files go into
+     * {@code folder}, because a killed JVM does not delete the native libraries that it unpacked.
      */
     List<String> running(String mainClass, String archive, Path folder, String heap, List<String> flags) {
         List<String> command = new ArrayList<>(plain(folder, heap, flags));

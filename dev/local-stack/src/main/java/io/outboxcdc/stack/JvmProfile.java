@@ -5,13 +5,13 @@ import java.util.List;
 /** How the broker's and the worker's JVMs are tuned. */
 public enum JvmProfile {
 
-    /** Small heaps and the quick compiler alone: half the processor time of a usual start. For demos and tests. */
+    /** Small heaps and only the C1 compiler, which halves the startup CPU time. For demos and tests. */
     QUICK_START(
             "256m",
             "320m",
             "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages"),
 
-    /** Room and the full compiler, for measuring how much the pipeline carries. */
+    /** Larger heaps and the optimizing compiler, for measuring throughput. */
     THROUGHPUT("512m", "768m", "-XX:+UseG1GC"),
 
     /** Fixed heaps, so that no contender pays for growing them. The benchmark reads them over JMX, on the loopback address. */

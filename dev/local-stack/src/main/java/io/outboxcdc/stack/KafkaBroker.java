@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A broker that is a controller too (KRaft): of itself, or with the others of its stack. */
+/** A Kafka node in KRaft's combined mode: a broker that is also a member of the stack's controller quorum. */
 final class KafkaBroker {
 
     static final String NAME = "Kafka";
@@ -28,7 +28,7 @@ final class KafkaBroker {
     private final StackSize size;
     private final JavaCommand java;
     private final JvmProfile jvms;
-    private final PartSettings own;
+    private final PartSettings overrides;
     private final String clusterId;
 
     private KafkaBroker(
@@ -39,7 +39,7 @@ final class KafkaBroker {
         this.size = options.size();
         this.java = java;
         this.jvms = options.jvms();
-        this.own = options.settings();
+        this.overrides = options.settings();
         this.clusterId = clusterId;
     }
 
@@ -64,7 +64,7 @@ final class KafkaBroker {
         command.add(clusterId);
         String name = node == 1 ? NAME : NAME + " " + node;
         Path log = workFolder.log(folder.getFileName().toString());
-        Part part = new Part(name, () -> command, Map.of(), folder, log, this::answers, "TERM", "KILL");
+        Part part = new Part(name, () -> command, Map.of(), folder, log, this::isReady, "TERM", "KILL");
         return new ChildProcess(part, guardian);
     }
 
@@ -106,13 +106,13 @@ final class KafkaBroker {
                 "transaction.state.log.min.isr", inSync,
                 "share.coordinator.state.topic.replication.factor", replicas,
                 "share.coordinator.state.topic.min.isr", inSync));
-        // Consumers and the worker join at once, and may be given up early.
+        // Groups rebalance without an initial delay, and their members may use short session timeouts.
         settings.putAll(Map.of("group.initial.rebalance.delay.ms", "0", "group.min.session.timeout.ms", "1000"));
-        // A broker started again may register only when the session of its former self is over; default 9 s.
+        // A restarted broker can register only after its previous session expires, which takes 9 s by default.
         settings.putAll(Map.of("broker.session.timeout.ms", "3000", "broker.heartbeat.interval.ms", "500"));
         // The default of 128 MiB would take half of the heap.
         settings.put("log.cleaner.dedupe.buffer.size", "8388608");
-        settings.putAll(own.broker());
+        settings.putAll(overrides.broker());
         return settings;
     }
 
@@ -128,8 +128,8 @@ final class KafkaBroker {
         return Ports.local(ports.kafkaControllers().get(voter - 1));
     }
 
-    private boolean answers() {
-        Map<String, Object> client = new HashMap<>(own.brokerClient());
+    private boolean isReady() {
+        Map<String, Object> client = new HashMap<>(overrides.brokerClient());
         client.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, address());
         client.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, PROBE_MS);
         client.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, PROBE_MS);
@@ -137,7 +137,7 @@ final class KafkaBroker {
             return false;
         }
         try (Admin admin = Admin.create(client)) {
-            // A broker that is fenced, as at its start, is not among the nodes.
+            // The node list omits a fenced broker, and a broker is fenced until it has started.
             return admin.describeCluster(new DescribeClusterOptions().timeoutMs(PROBE_MS)).nodes().get().stream()
                     .anyMatch(found -> found.id() == node);
         } catch (ExecutionException e) {

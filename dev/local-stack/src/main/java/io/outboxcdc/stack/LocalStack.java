@@ -8,17 +8,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * PostgreSQL (its own, or one that is given), a Kafka broker and a Kafka Connect worker, or several of both, each a child
- * process that listens on the loopback address only. They end with {@link #close()}, and else with this JVM, whatever ends
- * it.
+ * Runs PostgreSQL, unless an existing server is given, and one or more Kafka brokers and Connect workers. Each is a
+ * child process that listens only on the loopback address. They stop on {@link #close()}, or when this JVM exits for
+ * any reason.
  *
- * <p>The worker finds the database in its environment, as the shipped connector configurations expect it:
- * {@code OUTBOX_DB_HOST}, {@code OUTBOX_DB_PORT}, {@code OUTBOX_DB_NAME}, {@code OUTBOX_DB_USER}
- * ({@value #CDC_USER}) and {@code OUTBOX_DB_PASSWORD}. The role is not created here. Thread-safe.
+ * <p>Workers get the variables that the shipped connector configurations refer to: {@code OUTBOX_DB_HOST},
+ * {@code OUTBOX_DB_PORT}, {@code OUTBOX_DB_NAME}, {@code OUTBOX_DB_USER} ({@value #CDC_USER}) and
+ * {@code OUTBOX_DB_PASSWORD}. This class does not create the role. Thread-safe.
  */
 public final class LocalStack implements AutoCloseable {
 
-    /** The role that the connector uses in a database of the stack's own. */
+    /** The connector's role in the embedded database. */
     public static final String CDC_USER = "outbox_cdc";
 
     private static final int ATTEMPTS = 3;
@@ -27,13 +27,13 @@ public final class LocalStack implements AutoCloseable {
     private final WorkFolder workFolder;
     private final Guardian guardian;
     private final PostgresAddress postgres;
-    private final PostgresAddress connectorsView;
+    private final PostgresAddress connectorLogin;
     private final Optional<PostgresServer> server;
     private final Optional<ChildProcess> postgresProcess;
     private final String bootstrapServers;
     private final List<ChildProcess> brokers;
     private final List<StackWorker> workers;
-    private final Thread shutdownHook = new Thread(this::takeDown, "outbox-stack-shutdown");
+    private final Thread shutdownHook = new Thread(this::shutDown, "outbox-stack-shutdown");
     private final Startup startup;
     private boolean down;
 
@@ -56,7 +56,7 @@ public final class LocalStack implements AutoCloseable {
         postgresProcess = server.map(own -> own.process(workFolder.log("postgres")));
         postgres = server.map(PostgresServer::address)
                 .orElseGet(() -> options.givenPostgres().orElseThrow());
-        connectorsView = server.isEmpty()
+        connectorLogin = server.isEmpty()
                 ? postgres
                 : new PostgresAddress(
                         postgres.host(), postgres.port(), postgres.database(), CDC_USER, Secrets.random());
@@ -67,14 +67,14 @@ public final class LocalStack implements AutoCloseable {
                 .toList();
         workers = IntStream.rangeClosed(1, options.size().workers())
                 .mapToObj(number -> new ConnectWorker(number, path, runtime, ports, java, options))
-                .map(worker -> worker.running(worker.process(workFolder, guardian, connectorsView)))
+                .map(worker -> worker.running(worker.process(workFolder, guardian, connectorLogin)))
                 .toList();
     }
 
     /**
-     * Starts all parts, side by side, and returns when each answers.
+     * Starts all components in parallel, and waits until they are ready.
      *
-     * @throws StackException if that cannot be; then nothing is left running
+     * @throws StackException if a component fails to start; nothing is then left running
      */
     public static LocalStack start(StackOptions options, StartupProgress progress) {
         RuntimeFolder runtime = RuntimeFolder.in(options.home());
@@ -131,32 +131,32 @@ public final class LocalStack implements AutoCloseable {
         startup.cancel();
     }
 
-    /** The database, entered as its superuser, or as the given address says. */
+    /** The embedded database with its superuser's login, or the address of the existing database that was given. */
     public PostgresAddress postgres() {
         return postgres;
     }
 
-    /** The password that the role {@value #CDC_USER} has to be given; with a given PostgreSQL, that of its address. */
+    /** The password that workers use: set it on {@value #CDC_USER}. For an existing database, it is the given login's. */
     public String cdcPassword() {
-        return connectorsView.password();
+        return connectorLogin.password();
     }
 
-    /** Where Kafka's clients begin. */
+    /** The {@code bootstrap.servers} for Kafka clients. */
     public String bootstrapServers() {
         return bootstrapServers;
     }
 
-    /** Where the REST interface of Kafka Connect is; with several workers that of the first. */
+    /** The URL of the first worker's REST API. */
     public URI connectUrl() {
         return firstWorker().url();
     }
 
-    /** The REST interface of Kafka Connect; with several workers that of the first. */
+    /** A client of the first worker's REST API. */
     public ConnectRest connect() {
         return firstWorker().rest();
     }
 
-    /** The PostgreSQL server; empty when one was given. */
+    /** The embedded PostgreSQL server; empty if the stack uses an existing one. */
     public Optional<StackProcess> postgresProcess() {
         return postgresProcess.map(process -> process);
     }
@@ -193,14 +193,14 @@ public final class LocalStack implements AutoCloseable {
         return workFolder.path();
     }
 
-    /** Ends all parts, and deletes the work folder if it is a temporary one. Without effect the second time. */
+    /** Stops all components, and deletes the work folder if it is temporary. Idempotent. */
     @Override
     public void close() {
-        takeDown();
+        shutDown();
         try {
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {
-            // The JVM is on its way down; the hook finds nothing left to do.
+            // The JVM is already shutting down. The hook stays registered, but has nothing left to stop.
             return;
         }
     }
@@ -211,7 +211,7 @@ public final class LocalStack implements AutoCloseable {
                 .orElseThrow(() -> new StackException("This stack was started without a Connect worker."));
     }
 
-    /** In the order in which they can be stopped. */
+    /** The workers and then the brokers, which is the order for a clean shutdown. */
     private List<StackProcess> connectAndKafka() {
         return Stream.concat(workers.stream().map(StackWorker::process), brokers.stream())
                 .toList();
@@ -221,7 +221,7 @@ public final class LocalStack implements AutoCloseable {
         return down;
     }
 
-    private synchronized void takeDown() {
+    private synchronized void shutDown() {
         if (down) {
             return;
         }
@@ -229,13 +229,13 @@ public final class LocalStack implements AutoCloseable {
         guardian.refuseLaunches();
         startup.cancel();
         if (workFolder.temporary() && server.isPresent()) {
-            // Nobody will read what they could still write.
+            // All data is about to be deleted, so a clean shutdown would only take longer.
             connectAndKafka().forEach(StackProcess::kill);
         } else {
             connectAndKafka().forEach(StackProcess::stop);
         }
         postgresProcess.ifPresent(ChildProcess::stop);
-        guardian.killRest();
+        guardian.killRemaining();
         startup.awaitEnd();
         SharedMemory.free(PostgresServer.dataFolder(workFolder.path()));
         workFolder.discard();

@@ -17,7 +17,7 @@ record LogEnd(List<String> lines) {
     private static final int SHOWN = 25;
     private static final Charset CHARSET = StandardCharsets.UTF_8;
 
-    /** Reads the end of a file; none when it cannot be read. */
+    /** Reads the end of a file. An unreadable file yields no lines. */
     static LogEnd of(Path log) {
         try (ReversedLinesFileReader reader = ReversedLinesFileReader.builder()
                 .setPath(log)
@@ -31,7 +31,7 @@ record LogEnd(List<String> lines) {
         }
     }
 
-    /** Whether the part gave up since somebody else listens on its port, in the words of the JDK or of PostgreSQL. */
+    /** Whether the log has the JDK's or PostgreSQL's error for a port that is already in use. */
     boolean showsTakenPort() {
         return lines.stream()
                 .map(line -> line.toLowerCase(Locale.ROOT))
@@ -40,9 +40,9 @@ record LogEnd(List<String> lines) {
 
     /** The last lines, indented, without the frames of stack traces. */
     String text() {
-        List<String> telling =
+        List<String> withoutFrames =
                 lines.stream().filter(line -> !line.startsWith("\tat ")).toList();
-        List<String> shown = telling.subList(Math.max(0, telling.size() - SHOWN), telling.size());
+        List<String> shown = withoutFrames.subList(Math.max(0, withoutFrames.size() - SHOWN), withoutFrames.size());
         return shown.isEmpty() ? "  (empty)" : "  " + String.join(System.lineSeparator() + "  ", shown);
     }
 }

@@ -21,19 +21,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A stack with the outbox in its database and the shipped connector on its worker: all that an event needs to travel.
+ * A complete local pipeline: a stack with the outbox in its database and the shipped connector on its worker.
  *
- * <p>Nothing is done twice or differently for a local pipeline: the scripts are those of {@code sql/}, and the
- * connector's configuration is {@code connector-configs/outbox-connector.json}, sent unchanged.
+ * <p>It uses the production files unchanged: the scripts of {@code sql/} and
+ * {@code connector-configs/outbox-connector.json}.
  *
- * <p>Thread-safe as far as {@link LocalStack} is; start and close it from one thread.
+ * <p>As thread-safe as {@link LocalStack}, but start and close it from one thread.
  */
 public final class OutboxPipeline implements AutoCloseable {
 
     /** The connector's name in the worker's REST API. */
     public static final String CONNECTOR = "outbox";
 
-    /** Found together, these mean one thing, which one line says better than three. */
+    /** Together, these findings mean that the scripts were never applied, which is reported as one error. */
     private static final Set<Code> NOTHING_APPLIED =
             EnumSet.of(Code.TABLE_MISSING, Code.PUBLICATION_MISSING, Code.SLOT_MISSING);
 
@@ -56,10 +56,10 @@ public final class OutboxPipeline implements AutoCloseable {
     }
 
     /**
-     * Starts everything and returns when the connector's task runs.
+     * Starts the stack and the connector, and waits until the task runs.
      *
-     * @param consent what may be done to a given database
-     * @throws StackException when something does not come up or the database is not fit; nothing is left running
+     * @param consent what may be done to an existing database
+     * @throws StackException if a component fails to start or the database is unsuitable; nothing is then left running
      */
     public static OutboxPipeline start(StackOptions options, GivenDatabaseConsent consent, StartupProgress progress) {
         OutboxPipeline pipeline = startWithoutConnector(options, consent, progress);
@@ -75,13 +75,13 @@ public final class OutboxPipeline implements AutoCloseable {
     /** As {@link #start}, but leaves the connector to {@link #deployConnector()}. */
     public static OutboxPipeline startWithoutConnector(
             StackOptions options, GivenDatabaseConsent consent, StartupProgress progress) {
-        // A database that is there already is looked at before anything is started for it.
+        // Check an existing database first, so that no process is started for an unsuitable one.
         options.givenPostgres().ifPresent(given -> prepareGiven(given, options.home(), consent));
         LocalStack stack = LocalStack.start(options, progress);
         try {
             if (options.givenPostgres().isEmpty()) {
                 prepare(stack.postgres(), LocalStack.CDC_USER, options.home(), true);
-                letConnectorLogIn(stack);
+                setConnectorPassword(stack);
             }
             return new OutboxPipeline(options, progress, stack);
         } catch (RuntimeException e) {
@@ -91,9 +91,9 @@ public final class OutboxPipeline implements AutoCloseable {
     }
 
     /**
-     * Puts the shipped configuration and waits until the connector's task reads the slot.
+     * Deploys the shipped configuration, and waits until the connector's task reads the slot.
      *
-     * @throws StackException when it does not; the message names the root cause
+     * @throws StackException if the task fails or times out; the message names the root cause
      */
     public void deployConnector() {
         Instant begin = Instant.now();
@@ -103,7 +103,7 @@ public final class OutboxPipeline implements AutoCloseable {
         progress.ready("connector", Duration.between(begin, Instant.now()));
     }
 
-    /** The stack below. */
+    /** The stack that this pipeline runs on. */
     public LocalStack stack() {
         return stack;
     }
@@ -168,7 +168,7 @@ public final class OutboxPipeline implements AutoCloseable {
                 + findings.stream().map(finding -> "  " + finding).collect(Collectors.joining("\n"));
     }
 
-    private static void letConnectorLogIn(LocalStack stack) {
+    private static void setConnectorPassword(LocalStack stack) {
         try (Connection connection = stack.postgres().connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("ALTER ROLE " + LocalStack.CDC_USER + " PASSWORD '" + stack.cdcPassword() + "'");

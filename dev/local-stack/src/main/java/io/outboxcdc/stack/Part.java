@@ -8,16 +8,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * How one part is started and stopped.
+ * How one component of the stack is started and stopped.
  *
- * @param name as people know it
- * @param command what to run, asked for at each start
- * @param environment added to that of this JVM
+ * @param name the name shown to users
+ * @param command supplies the command line at each start
+ * @param environment variables to add to those of this JVM
  * @param folder the working directory
- * @param log where standard output and standard error go
- * @param answers whether the part does its work by now; asked again and again, and may take a few seconds
- * @param stopSignal asks for an orderly stop
- * @param lastSignal see {@link Guardian#launch}
+ * @param log the file for standard output and standard error
+ * @param isReady the readiness check, which is polled and may take a few seconds
+ * @param stopSignal the signal for a clean shutdown
+ * @param killSignal see {@link Guardian#launch}
  */
 record Part(
         String name,
@@ -25,10 +25,10 @@ record Part(
         Map<String, String> environment,
         Path folder,
         Path log,
-        BooleanSupplier answers,
+        BooleanSupplier isReady,
         String stopSignal,
-        String lastSignal) {
+        String killSignal) {
 
-    static final Duration START_BOUND = Duration.ofMinutes(5);
-    static final Duration STOP_BOUND = Duration.ofSeconds(30);
+    static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+    static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 }

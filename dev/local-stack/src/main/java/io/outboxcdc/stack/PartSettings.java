@@ -3,15 +3,15 @@ package io.outboxcdc.stack;
 import java.util.Map;
 
 /**
- * Settings that Kafka's parts get in place of their own.
+ * Overrides for the settings of the broker and the worker.
  *
- * @param broker of the broker, whose listeners are called {@code CLIENTS} and {@code CONTROLLER}
- * @param brokerClient how the stack itself enters the broker, to see whether it answers; by default without a login
- * @param worker of the Connect worker, in place of those in {@code connect-worker.properties}
+ * @param broker broker settings; the listeners are named {@code CLIENTS} and {@code CONTROLLER}
+ * @param brokerClient client settings for the broker's readiness check, which by default does not authenticate
+ * @param worker overrides for {@code connect-worker.properties}
  */
 public record PartSettings(Map<String, String> broker, Map<String, String> brokerClient, Map<String, String> worker) {
 
-    /** Nothing is changed. */
+    /** No overrides. */
     public static final PartSettings USUAL = new PartSettings(Map.of(), Map.of(), Map.of());
 
     /** Copies the settings. */

@@ -15,9 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The ports of one stack, all on the loopback address. Chosen ones lie below the ranges from which Linux (32768) and
- * macOS (49152) number outgoing connections, so that none of these takes a port between choice and use, or while a
- * part is down for a restart.
+ * The loopback ports of one stack. Free ports are chosen below the ephemeral ranges of Linux (from 32768) and macOS
+ * (from 49152), so that no outgoing connection takes one before its component starts or while it restarts.
  */
 record Ports(int postgres, List<Integer> kafka, List<Integer> kafkaControllers, List<Integer> connect) {
 
@@ -27,9 +26,9 @@ record Ports(int postgres, List<Integer> kafka, List<Integer> kafkaControllers, 
     private static final int ATTEMPTS = 1_000;
 
     /**
-     * The ports that were asked for, free ones for the rest.
+     * Uses the requested ports, and chooses free ones for the rest.
      *
-     * @throws StackException if any that was asked for is taken; the message names all of them
+     * @throws StackException if requested ports are in use; the message names all of them
      */
     static Ports choose(StackOptions options) {
         List<String> problems = new ArrayList<>();
@@ -62,7 +61,7 @@ record Ports(int postgres, List<Integer> kafka, List<Integer> kafkaControllers, 
         return "127.0.0.1:" + port;
     }
 
-    /** Where Kafka's clients begin. */
+    /** The {@code bootstrap.servers} for Kafka clients. */
     String bootstrapServers() {
         return kafka.stream().map(Ports::local).collect(Collectors.joining(","));
     }
@@ -77,9 +76,9 @@ record Ports(int postgres, List<Integer> kafka, List<Integer> kafkaControllers, 
         }
     }
 
-    private static void check(String part, OptionalInt asked, List<String> problems) {
-        if (asked.isPresent() && !isFree(asked.getAsInt())) {
-            problems.add("Port %d for %s is taken".formatted(asked.getAsInt(), part));
+    private static void check(String part, OptionalInt requested, List<String> problems) {
+        if (requested.isPresent() && !isFree(requested.getAsInt())) {
+            problems.add("Port %d for %s is taken".formatted(requested.getAsInt(), part));
         }
     }
 

@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** As whom PostgreSQL's programs run, since they refuse to run as root. */
+/** The operating system account for PostgreSQL's programs, which refuse to run as root. */
 enum PostgresAccount {
 
-    /** As the user of this JVM. */
+    /** The user of this JVM. */
     SAME(""),
 
-    /** As a nobody inside a new user namespace; on the files it is root still. */
+    /** An unmapped user in a new user namespace, who still accesses files as root. */
     NAMESPACE("unshare -U"),
 
-    /** As the user nobody, where namespaces are forbidden, as in most containers. */
+    /** The user {@code nobody}, for systems that forbid user namespaces, as most containers do. */
     NOBODY("setpriv --reuid=65534 --regid=65534 --clear-groups");
 
     private static final int NOBODY_ID = 65_534;
@@ -32,7 +32,7 @@ enum PostgresAccount {
         this.prefix = prefix;
     }
 
-    /** The one that works here. */
+    /** Returns the first account that works on this machine. */
     static PostgresAccount find() {
         if (new UnixSystem().getUid() != 0) {
             return SAME;
@@ -68,29 +68,29 @@ enum PostgresAccount {
 
     /** The command that runs {@code command} as this account. */
     List<String> running(List<String> command) {
-        List<String> whole = new ArrayList<>();
+        List<String> prefixed = new ArrayList<>();
         if (!prefix.isEmpty()) {
-            whole.addAll(List.of(prefix.split(" ", -1)));
+            prefixed.addAll(List.of(prefix.split(" ", -1)));
         }
-        whole.addAll(command);
-        return whole;
+        prefixed.addAll(command);
+        return prefixed;
     }
 
-    /** Whether folders that only root can enter are closed to it. */
-    boolean isStranger() {
+    /** Whether the account accesses files as another user, and so cannot enter root's private folders. */
+    boolean isOtherUser() {
         return this == NOBODY;
     }
 
-    /** Makes a new folder that only the account may enter; the folder around it becomes passable for it. */
+    /** Creates a folder that is private to the account, and lets the account traverse the parent folder. */
     void createOwnFolder(Path folder) throws IOException {
         Files.createDirectories(folder);
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
-        if (isStranger()) {
+        if (isOtherUser()) {
             Files.setAttribute(folder, "unix:uid", NOBODY_ID);
-            // No more than that: the folder may be the user's own.
-            Set<PosixFilePermission> around = Files.getPosixFilePermissions(folder.getParent());
-            around.addAll(PosixFilePermissions.fromString("--x--x--x"));
-            Files.setPosixFilePermissions(folder.getParent(), around);
+            // Add only the execute permission, because the parent may be one of the user's own folders.
+            Set<PosixFilePermission> parentPermissions = Files.getPosixFilePermissions(folder.getParent());
+            parentPermissions.addAll(PosixFilePermissions.fromString("--x--x--x"));
+            Files.setPosixFilePermissions(folder.getParent(), parentPermissions);
         }
     }
 }

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Where a PostgreSQL database is, and as whom to enter it.
+ * The address of a PostgreSQL database, with a login.
  *
  * @param host with several servers, the whole list except the last port: {@code a:5432,b}
  * @param password never shown by {@link #toString()}
@@ -105,13 +105,13 @@ public record PostgresAddress(
         return url.toString();
     }
 
-    /** Opens a connection, in ten seconds or not at all; the caller closes it. */
+    /** Opens a connection with a timeout of ten seconds. The caller closes it. */
     public Connection connect() throws SQLException {
         return DatabaseAddress.open(jdbcUrl(), Map.of());
     }
 
     /**
-     * Waits until a connection can be opened; answers whether one could.
+     * Waits until a connection can be opened. Returns false on timeout.
      *
      * @throws StackException at once when the server refuses the login
      */

@@ -16,18 +16,17 @@ import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 
 /**
- * The PostgreSQL programs, unpacked from the archive on the class path (zonky's embedded-postgres-binaries). The
- * library that belongs to the archive is not used: it unpacks into one folder for all users of the machine, where the
- * second one may not write, leaves files in the temporary folder, and offers no way to kill a server and start it
- * again.
+ * The PostgreSQL programs, unpacked from Zonky's embedded-postgres-binaries on the class path. Zonky's own library is
+ * not used: it unpacks into one folder for all users, which a second user cannot write to, it leaves temporary files,
+ * and it cannot kill and restart a server.
  *
- * @param folder holds {@code bin}, {@code lib} and {@code share}
+ * @param folder contains {@code bin}, {@code lib} and {@code share}
  */
 record PostgresBinaries(Path folder) {
 
     private static final Set<String> ARM = Set.of("aarch64", "arm64");
 
-    /** The programs beneath {@code cache} if they are there or can be unpacked there, else beneath {@code fallback}. */
+    /** Finds or unpacks the programs in {@code cache}. If that is not writable, unpacks them in {@code fallback}. */
     static PostgresBinaries unpacked(Path cache, Path fallback) {
         try {
             String name = checksum();
@@ -55,7 +54,7 @@ record PostgresBinaries(Path folder) {
             Files.move(fresh, target);
         } catch (IOException e) {
             FileUtils.deleteQuietly(fresh.toFile());
-            // Another stack that started at the same time was quicker.
+            // If the target exists, another stack unpacked it concurrently, and it can be used.
             if (!Files.isDirectory(target)) {
                 throw e;
             }

@@ -7,12 +7,12 @@ import java.util.List;
 /** The PostgreSQL programs, and the account that they run as. */
 record PostgresPrograms(PostgresBinaries binaries, PostgresAccount account) {
 
-    /** Finds an account that works, and unpacks the programs to where it can reach them. */
+    /** Selects an account, and unpacks the programs into a folder that the account can read. */
     static PostgresPrograms find(Path cache, Path ownCopy) {
         PostgresAccount account = PostgresAccount.find();
-        // The cache may lie beneath a folder that only root can enter, such as its home.
+        // The cache may be inside a folder that only root can enter, such as root's home.
         return new PostgresPrograms(
-                PostgresBinaries.unpacked(account.isStranger() ? ownCopy : cache, ownCopy), account);
+                PostgresBinaries.unpacked(account.isOtherUser() ? ownCopy : cache, ownCopy), account);
     }
 
     List<String> command(String program, String... arguments) {

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** PostgreSQL of the stack's own: its data folder, its settings, its process. */
+/** The embedded PostgreSQL server: its data directory, settings and process. */
 final class PostgresServer {
 
     static final String NAME = "PostgreSQL";
     private static final String SUPERUSER = "postgres";
-    private static final long LEAST_MEGABYTES_FOR_SLOTS = 64;
-    private static final long PARTS_OF_FREE_DISK = 3;
+    private static final long MIN_SLOT_WAL_MEGABYTES = 64;
+    private static final long FREE_DISK_DIVISOR = 3;
     private static final Map<String, String> ENVIRONMENT = Map.of("LC_ALL", "C");
 
     private final Path folder;
@@ -47,7 +47,7 @@ final class PostgresServer {
         return address;
     }
 
-    /** Unpacks the programs when that has not been done, and makes the data folder, the superuser's password in it. */
+    /** Unpacks the programs if necessary, and creates the data directory with the superuser's password. */
     void initialise() {
         PostgresPrograms found = PostgresPrograms.find(cache, folder.resolve("programs"));
         programs = found;
@@ -66,8 +66,8 @@ final class PostgresServer {
     }
 
     ChildProcess process(Path log) {
-        // SIGINT is the fast shutdown: clients are sent away. SIGTERM would wait for them.
-        Part part = new Part(NAME, this::command, ENVIRONMENT, folder, log, this::answers, "INT", "QUIT");
+        // SIGINT requests a fast shutdown, which disconnects clients. SIGTERM would wait for them.
+        Part part = new Part(NAME, this::command, ENVIRONMENT, folder, log, this::isReady, "INT", "QUIT");
         return new ChildProcess(part, guardian);
     }
 
@@ -76,23 +76,24 @@ final class PostgresServer {
         if (found == null) {
             throw new StackException(NAME + " has no data folder yet.");
         }
-        endBackendsOfAKilledServer();
+        killOrphanedBackends();
         return found.command("postgres", "-D", folder.resolve("data").toString());
     }
 
-    /** One that computes does not notice the end of its server, and the next server refuses to start beside it. */
-    private void endBackendsOfAKilledServer() {
+    /** A busy backend does not notice that its postmaster was killed, and a new server refuses to start while it runs. */
+    private void killOrphanedBackends() {
         List<ProcessHandle> left =
-                ProcessHandle.allProcesses().filter(this::worksInData).toList();
+                ProcessHandle.allProcesses().filter(this::runsInDataFolder).toList();
         left.forEach(ProcessHandle::destroyForcibly);
         left.forEach(backend -> backend.onExit().join());
     }
 
-    private boolean worksInData(ProcessHandle process) {
+    private boolean runsInDataFolder(ProcessHandle process) {
         try {
             return Files.isSameFile(Path.of("/proc", Long.toString(process.pid()), "cwd"), folder.resolve("data"));
         } catch (IOException e) {
-            // Gone, or somebody else's; or a system without /proc, where it has to be done by hand.
+            // The process has exited or belongs to another user. On a system without /proc, leftover backends must be
+            // killed manually.
             return false;
         }
     }
@@ -125,7 +126,7 @@ final class PostgresServer {
                 Map.entry("port", Integer.toString(address.port())),
                 Map.entry("unix_socket_directories", "''"),
                 Map.entry("wal_level", "logical"),
-                // With it outboxctl verify can tell the order in which events were committed.
+                // Lets outboxctl verify determine the commit order of events.
                 Map.entry("track_commit_timestamp", "on"),
                 Map.entry("max_wal_senders", "20"),
                 Map.entry("max_replication_slots", "20"),
@@ -133,7 +134,7 @@ final class PostgresServer {
                 Map.entry("shared_buffers", "'64MB'"),
                 Map.entry("max_wal_size", "'1GB'"),
                 Map.entry("max_slot_wal_keep_size", "'" + megabytesForSlots() + "MB'"),
-                // In the data folder: after a SIGKILL nothing stays in /dev/shm.
+                // Keeps the segments in the data directory, so that a SIGKILL leaves nothing in /dev/shm.
                 Map.entry("dynamic_shared_memory_type", "mmap"),
                 Map.entry("log_line_prefix", "'%m [%p] '"));
         return settings.entrySet().stream()
@@ -142,13 +143,13 @@ final class PostgresServer {
                 .collect(Collectors.joining("\n", "\n", "\n"));
     }
 
-    /** A slot that nobody reads is lost before it fills the disk of somebody's own machine. */
+    /** The WAL limit for slots, so that an unread slot is invalidated before it fills the developer's disk. */
     private long megabytesForSlots() throws IOException {
         long free = Files.getFileStore(folder).getUsableSpace() / FileUtils.ONE_MB;
-        return Math.max(LEAST_MEGABYTES_FOR_SLOTS, free / PARTS_OF_FREE_DISK);
+        return Math.max(MIN_SLOT_WAL_MEGABYTES, free / FREE_DISK_DIVISOR);
     }
 
-    private boolean answers() {
+    private boolean isReady() {
         try (Connection connection = address.connect()) {
             return connection.isValid(1);
         } catch (SQLException e) {

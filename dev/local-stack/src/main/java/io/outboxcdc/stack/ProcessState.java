@@ -5,9 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * The kernel's letter for what a process does, from {@code /proc/PID/stat} (proc(5)); only Linux tells.
- */
+/** Reads a process's state code from {@code /proc/PID/stat}; see proc(5). Linux only. */
 final class ProcessState {
 
     static final char STOPPED = 'T';
@@ -15,7 +13,7 @@ final class ProcessState {
 
     private ProcessState() {}
 
-    /** The letter; empty when the process is gone, or this is not Linux. */
+    /** The state code; empty if the process has exited, or the system is not Linux. */
     static Optional<Character> of(long pid) {
         try {
             String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));

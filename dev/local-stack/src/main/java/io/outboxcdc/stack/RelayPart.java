@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
-/** How a polling relay runs beside a stack: with its default settings, in a JVM like the worker's. */
+/** Describes the process of a polling relay, with the relay's default settings and the worker's JVM options. */
 final class RelayPart {
 
     private RelayPart() {}

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the build has laid out for the child processes, in a checkout or in an unpacked release archive. */
+/** Locates the jars and files of the child processes, in a built checkout or an unpacked release archive. */
 record RuntimeFolder(Path home) {
 
     /**
-     * Finds the folder, and all that a stack needs of it.
+     * Checks that {@code home} has all the files that a stack needs.
      *
      * @throws StackException if something is missing
      */
@@ -28,7 +28,7 @@ record RuntimeFolder(Path home) {
         return folder;
     }
 
-    /** The class path of a broker: that of another Kafka than the worker's. */
+    /** The class path of a broker, whose Kafka version differs from the worker's. */
     Path kafka() {
         return home.resolve(isInstalled() ? "lib/kafka.classpath" : "dev/local-broker/target/kafka");
     }
@@ -60,7 +60,7 @@ record RuntimeFolder(Path home) {
         return runtime().resolve("class-archives");
     }
 
-    /** The jars in a folder, or those that a file names beside it, in a stable order. */
+    /** The sorted jars of a class path, which is either a folder or a file that lists jars in its own folder. */
     static List<Path> jars(Path classPath) {
         try (Stream<Path> files = Files.isDirectory(classPath)
                 ? Files.list(classPath)

@@ -3,7 +3,7 @@ package io.outboxcdc.stack;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** Passwords for one stack's life. */
+/** Generates the passwords of a stack, which are valid only while it runs. */
 final class Secrets {
 
     private static final int BYTES = 16;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The shared memory of a PostgreSQL that was killed: the kernel keeps it until the next start in the same folder. */
+/** Frees the shared memory of a killed PostgreSQL server. It otherwise stays until the next start in that data directory. */
 public final class SharedMemory {
 
     /** The seventh line of postmaster.pid holds key and id of the System V segment. */
@@ -16,7 +16,7 @@ public final class SharedMemory {
 
     private SharedMemory() {}
 
-    /** Frees what a server in this data folder has left. To be called when it is dead for good. */
+    /** Removes the segment of the server in this data directory. Call it only after the server's final exit. */
     public static void free(Path dataFolder) {
         try {
             Path file = dataFolder.resolve("postmaster.pid");
@@ -35,7 +35,7 @@ public final class SharedMemory {
                         .join();
             }
         } catch (IOException e) {
-            // Without ipcrm 56 bytes stay behind; no reason to fail.
+            // Without ipcrm, a segment of 56 bytes leaks, which is harmless.
             return;
         }
     }

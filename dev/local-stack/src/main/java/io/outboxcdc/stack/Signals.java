@@ -13,18 +13,18 @@ import java.util.List;
 final class Signals {
 
     private static final Duration POLL = Duration.ofMillis(5);
-    private static final Duration STOP_BOUND = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private Signals() {}
 
-    /** Sends SIGSTOP, and returns when none of the processes runs any more. */
+    /** Sends SIGSTOP, and waits until all the processes are suspended. */
     static void freeze(Collection<Long> pids) {
         send("STOP", pids);
         RetryPolicy<Boolean> untilStopped = RetryPolicy.<Boolean>builder()
                 .handleResult(false)
                 .withDelay(POLL)
                 .withMaxRetries(-1)
-                .withMaxDuration(STOP_BOUND)
+                .withMaxDuration(STOP_TIMEOUT)
                 .build();
         Failsafe.with(untilStopped).get(() -> pids.stream().allMatch(Signals::isStopped));
     }
@@ -36,12 +36,12 @@ final class Signals {
                 .orElse(true);
     }
 
-    /** Sends {@code signal}, such as {@code STOP}, and returns when it has been sent. Processes that are gone are left out. */
+    /** Sends a signal, such as {@code STOP}, before it returns. Ignores processes that have exited. */
     static void send(String signal, Collection<Long> pids) {
         if (pids.isEmpty()) {
             return;
         }
-        // The shell's own kill: a minimal container has no /bin/kill.
+        // Use the shell's built-in kill, because a minimal container has no /bin/kill.
         List<String> command =
                 new ArrayList<>(List.of("sh", "-c", "for pid; do kill -s \"$0\" \"$pid\"; done; exit 0", signal));
         pids.forEach(pid -> command.add(pid.toString()));

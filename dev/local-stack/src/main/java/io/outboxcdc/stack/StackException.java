@@ -3,20 +3,19 @@ package io.outboxcdc.stack;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that the stack was asked for did not come about. The message is written for the person in front of the
- * terminal: its first line says what failed, on which part, what was found and what to do; further lines, if any,
- * quote the end of a log or a stack trace. It holds no password.
+ * A failed operation of the stack. The message is meant for the user, and contains no password. Its first line says
+ * what failed, in which component, and what to do. Further lines quote the end of a log or a stack trace.
  */
 public final class StackException extends RuntimeException {
 
     private final boolean portTaken;
 
-    /** A failure that {@code message} explains by itself. */
+    /** A failure without an underlying exception. */
     public StackException(String message) {
         this(message, null, false);
     }
 
-    /** A failure with the exception behind it. */
+    /** A failure with its cause. */
     public StackException(String message, @Nullable Throwable cause) {
         this(message, cause, false);
     }
@@ -26,7 +25,7 @@ public final class StackException extends RuntimeException {
         this.portTaken = portTaken;
     }
 
-    /** A port that was free when it was chosen had been taken when the part came to use it. */
+    /** Whether another process took a chosen port before the component could bind it. */
     boolean portTaken() {
         return portTaken;
     }

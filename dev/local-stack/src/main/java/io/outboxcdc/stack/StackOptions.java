@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What a stack is to be like.
+ * The configuration of a local stack.
  *
- * @param home the project's root folder, built
- * @param workFolder where data and logs go, and stay; without one a fresh temporary folder, deleted at the end
- * @param postgresPort the port to use; without one a free one is chosen, as for the other ports
- * @param givenPostgres a PostgreSQL that runs already and is to be used; none is started then
+ * @param home the root folder of the built project
+ * @param workFolder where data and logs are kept; if empty, a temporary folder that is deleted on close
+ * @param postgresPort the port to use; if it or another port is empty, a free one is chosen
+ * @param givenPostgres an existing PostgreSQL server to use instead of the embedded one
  * @param jvms how the JVMs are tuned
- * @param settings settings of the parts in place of their own
- * @param size how many brokers and workers there are
+ * @param settings overrides for the broker and worker settings
+ * @param size the number of brokers and workers
  */
 public record StackOptions(
         Path home,
@@ -27,7 +27,7 @@ public record StackOptions(
         PartSettings settings,
         StackSize size) {
 
-    /** Free ports, a temporary folder, a PostgreSQL of its own. */
+    /** The defaults: free ports, a temporary folder and the embedded PostgreSQL server. */
     public static StackOptions of(Path home) {
         return new StackOptions(
                 home.toAbsolutePath().normalize(),
@@ -66,35 +66,36 @@ public record StackOptions(
                 home, workFolder, postgresPort, kafkaPort, OptionalInt.of(port), givenPostgres, jvms, settings, size);
     }
 
-    /** A copy that uses this PostgreSQL in place of one of its own. */
+    /** A copy that uses this PostgreSQL server instead of the embedded one. */
     public StackOptions withGivenPostgres(PostgresAddress address) {
         return new StackOptions(
                 home, workFolder, postgresPort, kafkaPort, connectPort, Optional.of(address), jvms, settings, size);
     }
 
-    /** A copy with JVMs tuned like this. */
+    /** A copy with this JVM profile. */
     public StackOptions withJvms(JvmProfile profile) {
         return new StackOptions(
                 home, workFolder, postgresPort, kafkaPort, connectPort, givenPostgres, profile, settings, size);
     }
 
-    /** A copy whose worker has these settings in place of its own. */
+    /** A copy with these overrides for the worker's settings. */
     public StackOptions withWorkerSettings(Map<String, String> worker) {
         return withSettings(new PartSettings(settings.broker(), settings.brokerClient(), worker));
     }
 
-    /** A copy whose broker has these settings in place of its own, and is entered by the stack with those of a client. */
+    /** A copy with these overrides for the broker's settings, and these client settings for its readiness check. */
     public StackOptions withBrokerSettings(Map<String, String> broker, Map<String, String> client) {
         return withSettings(new PartSettings(broker, client, settings.worker()));
     }
 
-    /** A copy with this many brokers and workers. Ports that were asked for are those of the first ones. */
+    /** A copy with this many brokers and workers. Requested ports apply to the first broker and the first worker. */
     public StackOptions withSize(StackSize other) {
         return new StackOptions(
                 home, workFolder, postgresPort, kafkaPort, connectPort, givenPostgres, jvms, settings, other);
     }
 
-    private StackOptions withSettings(PartSettings own) {
-        return new StackOptions(home, workFolder, postgresPort, kafkaPort, connectPort, givenPostgres, jvms, own, size);
+    private StackOptions withSettings(PartSettings overrides) {
+        return new StackOptions(
+                home, workFolder, postgresPort, kafkaPort, connectPort, givenPostgres, jvms, overrides, size);
     }
 }

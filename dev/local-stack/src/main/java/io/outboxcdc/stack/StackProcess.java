@@ -3,42 +3,42 @@ package io.outboxcdc.stack;
 import java.nio.file.Path;
 
 /**
- * One part of a running stack, and the faults that a test does to it. Each method returns when its effect is there.
- * Methods may be called from any thread, but not two of them on one part at a time.
+ * One component of a running stack, with methods to inject faults. Each method returns once it has taken effect. Any
+ * thread may call them, but calls on one component must not overlap.
  */
 public interface StackProcess {
 
-    /** The part's name as people know it, such as {@code Kafka Connect}. */
+    /** The name shown to users, such as {@code Kafka Connect}. */
     String name();
 
-    /** The process id; that of the last process when none runs. */
+    /** The id of the running process, or of the last one if the component is stopped. */
     long pid();
 
-    /** The file that takes standard output and standard error; a restart appends. */
+    /** The file for standard output and standard error. A restart appends to it. */
     Path log();
 
-    /** Whether the process runs, be it frozen or not. */
+    /** Whether the process is alive. A frozen process is. */
     boolean isAlive();
 
-    /** SIGKILL. PostgreSQL's postmaster dies first, then its children. Without effect when the part is not running. */
+    /** Sends SIGKILL to the process and then to its children. Does nothing if the component is not running. */
     void kill();
 
-    /** SIGSTOP: the part keeps its connections and answers nothing. With PostgreSQL the children too. */
+    /** Sends SIGSTOP to the process and its children. The component keeps its connections but stops responding. */
     void freeze();
 
     /** SIGCONT: undoes {@link #freeze()}. */
     void thaw();
 
     /**
-     * An orderly stop, then SIGKILL when that takes too long. PostgreSQL stops by its <em>fast</em> shutdown. Without
-     * effect when the part is not running.
+     * Shuts the component down cleanly, and sends SIGKILL after a timeout. PostgreSQL uses its <em>fast</em> shutdown
+     * mode. Does nothing if the component is not running.
      */
     void stop();
 
     /**
-     * Starts the part again, on the same port and with the same data, and waits until it answers.
+     * Restarts a stopped component with the same port and data, and waits until it is ready.
      *
-     * @throws StackException if it is running already, or does not come up
+     * @throws StackException if it is already running, or fails to start
      */
     void start();
 }

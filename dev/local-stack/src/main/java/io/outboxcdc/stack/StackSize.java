@@ -1,15 +1,15 @@
 package io.outboxcdc.stack;
 
 /**
- * How many brokers and Connect workers a stack has. With three brokers and more each record is kept by three, of which two
- * must have it.
+ * The number of brokers and Connect workers in a stack. With three or more brokers, the replication factor is 3 and
+ * {@code min.insync.replicas} is 2.
  */
 public record StackSize(int brokers, int workers) {
 
-    /** What a demo needs. */
+    /** One broker and one worker. */
     public static final StackSize ONE_EACH = new StackSize(1, 1);
 
-    private static final int MOST_REPLICAS = 3;
+    private static final int MAX_REPLICAS = 3;
 
     /** Refuses a stack without a broker. One without a worker is enough for the polling relay. */
     public StackSize {
@@ -20,11 +20,11 @@ public record StackSize(int brokers, int workers) {
     }
 
     int replicas() {
-        return Math.min(brokers, MOST_REPLICAS);
+        return Math.min(brokers, MAX_REPLICAS);
     }
 
-    /** How many replicas must have a record before its writer is told so. */
+    /** The value of {@code min.insync.replicas}. */
     int replicasInSync() {
-        return replicas() == MOST_REPLICAS ? 2 : 1;
+        return replicas() == MAX_REPLICAS ? 2 : 1;
     }
 }

@@ -5,11 +5,11 @@ import java.net.URI;
 /**
  * One of the Connect workers of a stack.
  *
- * @param url where its REST interface is
+ * @param url the URL of its REST API
  */
 public record StackWorker(URI url, ConnectRest rest, StackProcess process) {
 
-    /** Whether a task of the connector is this worker's, as Connect has it. */
+    /** Whether the status assigns one of the connector's tasks to this worker. */
     public boolean runsTaskOf(ConnectorStatus connector) {
         return connector.tasks().stream().anyMatch(task -> task.worker().equals(url.getAuthority()));
     }

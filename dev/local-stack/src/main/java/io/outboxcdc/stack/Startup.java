@@ -12,10 +12,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Starts parts side by side; the first failure ends it. */
+/** Starts components in parallel, and fails as soon as one of them does. */
 final class Startup {
 
-    private static final long END_BOUND_SECONDS = 10;
+    private static final long TERMINATION_TIMEOUT_SECONDS = 10;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final StartupProgress progress;
@@ -40,9 +40,9 @@ final class Startup {
     }
 
     /**
-     * Returns when all parts answer.
+     * Starts all components, and waits until they are ready.
      *
-     * @throws StackException that of the first part that fails; others may be on their way still
+     * @throws StackException the first failure; other components may still be starting
      */
     void run() {
         CompletionService<Object> completions = new ExecutorCompletionService<>(threads);
@@ -64,15 +64,15 @@ final class Startup {
         }
     }
 
-    /** Waits for nothing and lets no further start begin. */
+    /** Interrupts the starts in progress and rejects new ones, without waiting. */
     void cancel() {
         threads.shutdownNow();
     }
 
-    /** Waits until no start is on its way any more: it could still write into the work folder. */
+    /** Waits for the startup threads to end, because they could still write to the work folder. */
     void awaitEnd() {
         try {
-            threads.awaitTermination(END_BOUND_SECONDS, TimeUnit.SECONDS);
+            threads.awaitTermination(TERMINATION_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -2,10 +2,10 @@ package io.outboxcdc.stack;
 
 import java.time.Duration;
 
-/** Hears how the start goes. Parts start side by side; calls come one at a time, but from several threads. */
+/** Receives startup progress. Components start in parallel, so calls come from several threads, but never concurrently. */
 public interface StartupProgress {
 
-    /** For callers that do not want to know. */
+    /** Ignores all progress. */
     StartupProgress SILENT = new StartupProgress() {
         @Override
         public void starting(String part) {}
@@ -14,9 +14,9 @@ public interface StartupProgress {
         public void ready(String part, Duration took) {}
     };
 
-    /** A part, such as {@code Kafka}, is being started. */
+    /** Called when a component, such as {@code Kafka}, begins to start. */
     void starting(String part);
 
-    /** The part answers. */
+    /** Called when the component is ready. */
     void ready(String part, Duration took);
 }

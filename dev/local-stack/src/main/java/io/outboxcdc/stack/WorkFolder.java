@@ -13,19 +13,19 @@ import java.util.stream.Stream;
 /** Where one stack keeps its data and its logs. */
 record WorkFolder(Path path, boolean temporary) {
 
-    /** Of temporary folders; the id of this process follows. */
+    /** A temporary folder's name starts with this prefix and the id of this process. */
     static final String PREFIX = "outbox-stack-";
 
-    /** The folder that was asked for, or a temporary one that only this user may read. */
-    static WorkFolder open(Optional<Path> asked) {
+    /** Opens the requested folder, or creates a temporary one that only this user can read. */
+    static WorkFolder open(Optional<Path> requested) {
         try {
-            if (asked.isEmpty()) {
+            if (requested.isEmpty()) {
                 return new WorkFolder(
                         Files.createTempDirectory(
                                 PREFIX + ProcessHandle.current().pid() + "-"),
                         true);
             }
-            Path folder = asked.get();
+            Path folder = requested.get();
             refuseOldData(folder);
             Files.createDirectories(folder);
             return new WorkFolder(folder, false);

@@ -1,7 +1,6 @@
 /**
- * Starts PostgreSQL, a Kafka broker and a Kafka Connect worker as child processes of this JVM, and takes them down
- * again. Needs no Docker. Depends on no other module of the project at compile time: the connector and the router
- * lie in the worker's plugin path, never on a class path.
+ * Starts and stops PostgreSQL, a Kafka broker and a Kafka Connect worker as child processes of this JVM, without
+ * Docker. The worker loads the connector and the router from its plugin path, never from its class path.
  */
 @NullMarked
 package io.outboxcdc.stack;

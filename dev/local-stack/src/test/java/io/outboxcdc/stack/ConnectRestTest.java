@@ -19,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** The client against prepared answers: those that a real worker gives only at unlucky moments. */
+/** Tests the client against canned responses that a real worker gives only rarely. */
 class ConnectRestTest {
 
     private record Answer(int status, String body) {}

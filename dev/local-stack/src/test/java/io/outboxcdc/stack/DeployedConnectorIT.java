@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** A connector in a stack: by way of the REST interface, with the database that the worker's environment names. */
+/** Deploys a connector through the REST API, for the database that the worker's environment names. */
 @Tag("full")
 class DeployedConnectorIT {
 

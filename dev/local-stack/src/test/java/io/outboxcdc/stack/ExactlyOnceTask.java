@@ -17,7 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
-/** The way in which Connect's exactly-once source task uses its producer: make a topic, send, send the offset, commit. */
+/** Uses a producer as Connect's exactly-once source task does: create a topic, send, send the offset, commit. */
 record ExactlyOnceTask(String bootstrapServers) {
 
     private static final String VERSION = "transaction.version";

@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** One stack for all tests, which leave it running. Guards what each fault test of the pipeline builds on. */
+/** Tests the process control that the fault tests rely on. All tests share one stack, and must leave it running. */
 @Tag("full")
 class LocalStackIT {
 
@@ -100,7 +100,7 @@ class LocalStackIT {
         assertThat(probe.query("SELECT v FROM kept")).isEqualTo("still here");
     }
 
-    /** What would break: {@code up} ends when the server was killed while somebody's long query ran. */
+    /** What would break: {@code up} cannot restart a server that was killed during a long query. */
     @Test
     void aKilledPostgresStartsAgainThoughOneOfItsBackendsComputes() throws Exception {
         StackProcess postgres = stack.postgresProcess().orElseThrow();
@@ -190,7 +190,7 @@ class LocalStackIT {
         assertThat(task.transactionVersion()).isEqualTo(1);
     }
 
-    /** Why the broker does not run Kafka's default. When this fails, Kafka has mended it: take version 2 again. */
+    /** Shows why the broker avoids transaction version 2, Kafka's default. If this fails, Kafka is fixed: use version 2. */
     @Test
     void withTransactionVersionTwoACommitStillOvertakesItsRecords() throws Exception {
         ExactlyOnceTask task = new ExactlyOnceTask(stack.bootstrapServers());
@@ -212,7 +212,7 @@ class LocalStackIT {
         }
     }
 
-    /** The kernel's state letters of a process and all beneath it. */
+    /** The kernel's state codes of a process and its descendants. */
     private static List<Character> states(StackProcess process) {
         ProcessHandle handle = ProcessHandle.of(process.pid()).orElseThrow();
         return Stream.concat(Stream.of(handle), handle.descendants())

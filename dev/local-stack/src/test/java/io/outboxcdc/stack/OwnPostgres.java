@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
-/** A PostgreSQL beside the stack, for tests that give one to it. */
+/** A separate PostgreSQL server, for tests that run a stack on an existing database. */
 final class OwnPostgres implements AutoCloseable {
 
     private final WorkFolder folder = WorkFolder.open(Optional.empty());
@@ -14,7 +14,7 @@ final class OwnPostgres implements AutoCloseable {
     private final PostgresServer server;
     private final ChildProcess process;
 
-    /** Starts one with these lines at the end of its settings. */
+    /** Starts a server with these lines appended to its configuration. */
     OwnPostgres(String settings) throws IOException {
         int port = Ports.choose(StackOptions.of(Home.FOLDER)).postgres();
         server = new PostgresServer(RuntimeFolder.in(Home.FOLDER), folder.path(), port, guardian);

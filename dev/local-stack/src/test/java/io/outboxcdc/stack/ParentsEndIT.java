@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Whatever ends the JVM that started a stack: no process and no temporary folder outlives it. */
+/** No process or temporary folder of a stack outlives its JVM, however that exits. */
 @Tag("full")
 class ParentsEndIT {
 

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 
-/** Talks to the parts of a stack as their users do. */
+/** Accesses the components of a stack through their ordinary clients. */
 record Probe(LocalStack stack) {
 
     void execute(String sql) throws SQLException {

@@ -17,7 +17,7 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 
 /**
  * Makes the I/O thread of every Kafka producer in this JVM pause right after it has found nothing to send, as a busy
- * machine may do at any time. While it lasts, each commit meets the moment that it otherwise meets once in a great many.
+ * machine may do at any time. Every commit then hits a race that is otherwise rare.
  */
 public final class SlowSender implements AutoCloseable {
 
@@ -35,7 +35,7 @@ public final class SlowSender implements AutoCloseable {
         return start(ByteBuddyAgent.install());
     }
 
-    /** Does the same in a process of the stack, until it ends. */
+    /** Slows the producers of one of the stack's processes, until it exits. */
     static void startIn(long pid, Path folder) throws IOException {
         Manifest manifest = new Manifest();
         Map.of(

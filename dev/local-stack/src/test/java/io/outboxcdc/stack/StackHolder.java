@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.stream.Collectors;
 
 /**
- * A program that starts a stack and waits for its own end. Prints {@code starting} when the first part is on its way,
- * then the work folder and the ids of all processes that there are.
+ * A program that starts a stack and waits to be terminated. Prints {@code starting} when the first component begins to start,
+ * then the work folder and the ids of all its processes.
  */
 final class StackHolder {
 

@@ -1,16 +1,16 @@
 package io.outboxcdc.stack.sql;
 
 /**
- * One thing that would keep events from Kafka.
+ * A problem that would prevent events from reaching Kafka.
  *
- * @param code stable; the same fault always has the same code
- * @param object what it was found on, for example {@code publication outbox}
- * @param found what was found there
- * @param remedy what to do: SQL to run, or a script to apply
+ * @param code a stable identifier of the kind of problem
+ * @param object the affected object, for example {@code publication outbox}
+ * @param found what is wrong with the object
+ * @param remedy the SQL to run or the script to apply
  */
 public record Finding(Code code, String object, String found, String remedy) {
 
-    /** The faults that are looked for. */
+    /** The problems that the preflight check detects. */
     public enum Code {
         WAL_LEVEL_NOT_LOGICAL,
         TABLE_MISSING,

@@ -22,7 +22,7 @@ public final class OutboxPreflight {
 
     private OutboxPreflight() {}
 
-    /** Returns all findings at once; none means that a connector can start. Any role may ask, and nothing is written. */
+    /** Returns all findings; if there are none, a connector can start. It only reads, and needs no privileges. */
     public static List<Finding> check(Connection connection, OutboxTarget target) throws SQLException {
         Pipeline pipeline = target.pipeline();
         Catalog catalog = new CatalogReader(connection).read(pipeline, target.tableId());

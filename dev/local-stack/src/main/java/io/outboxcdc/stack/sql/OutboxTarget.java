@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param slot {@code slot.name} of the connector
  * @param role {@code database.user} of the connector
  * @param createdAtPublished whether the router is told to read {@code created_at}, which must then be published
- * @param slotMayBeActive whether the connector runs already, so that a slot in use is as it should be
+ * @param slotMayBeActive whether the connector is already running, in which case an active slot is expected
  */
 public record OutboxTarget(
         String schema,
@@ -28,7 +28,7 @@ public record OutboxTarget(
         boolean createdAtPublished,
         boolean slotMayBeActive) {
 
-    /** What the shipped scripts make and the shipped connector configuration uses. */
+    /** The objects that the shipped scripts create and the shipped connector configuration uses. */
     public static OutboxTarget standard() {
         return new OutboxTarget("public", "outbox", "outbox", "outbox", "outbox_cdc", false, false);
     }
@@ -49,12 +49,12 @@ public record OutboxTarget(
         return new OutboxTarget(schema, table, publication, slot, other, createdAtPublished, slotMayBeActive);
     }
 
-    /** The router reads {@code created_at}. */
+    /** A copy that requires the publication to include {@code created_at}. */
     public OutboxTarget publishingCreatedAt() {
         return new OutboxTarget(schema, table, publication, slot, role, true, slotMayBeActive);
     }
 
-    /** The connector runs already. */
+    /** A copy that accepts an active slot, because the connector is already running. */
     public OutboxTarget whileRunning() {
         return new OutboxTarget(schema, table, publication, slot, role, createdAtPublished, true);
     }

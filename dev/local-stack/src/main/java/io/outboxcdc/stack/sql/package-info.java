@@ -1,5 +1,5 @@
 /**
- * Applies the SQL scripts of the outbox over JDBC, and says what is wrong with a database before a connector finds out.
+ * Applies the SQL scripts of the outbox over JDBC, and checks a database before a connector is deployed.
  *
  * <p>Depends on {@link java.sql.Connection} and the PostgreSQL driver only, not on the rest of the local stack.
  */
