@@ -17,8 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 import static io.outboxcdc.it.faults.KafkaIncident.TOPIC;
 import static io.outboxcdc.it.faults.OffsetCollection.SOON;
@@ -95,6 +97,38 @@ class KafkaContinuityMatrixIT {
                     StartupProgress.SILENT)) {
                 incident.deployedTo(other, "renamed").assertGapAndRecover();
             }
+        }
+    }
+
+    /** Kafka loses a dead letter whose aggregate is still held in the database. */
+    @Test
+    void heldEventsSurviveARestoredDisk() throws Exception {
+        try (FaultStack stack = FaultStack.start(Profile.EXACTLY_ONCE)) {
+            KafkaIncident incident = KafkaIncident.on(stack, Profile.EXACTLY_ONCE);
+            stack.deployAnew(Map.of(
+                    "transforms.outbox.on.invalid.event", "hold", "transforms.outbox.max.record.bytes", "20000"));
+            incident.deliver(5);
+            backUp(stack.stack());
+            incident.committed().get("o0").add(UUID.fromString(stack.text("""
+        INSERT INTO outbox (id, aggregate_type, aggregate_id, payload)
+        VALUES (gen_random_uuid(), 'order', 'o0', to_jsonb(repeat('x', 30000))) RETURNING id""")));
+            incident.write(5);
+            stack.awaitConfirmed();
+            stack.worker().stop();
+            restore(stack.stack());
+            stack.worker().start();
+            await().atMost(SOON).until(() -> incident.failure().contains("OFFSET_GAP:"));
+
+            StringWriter output = new StringWriter();
+            incident.outboxctl(output, "slot", "recover", "--yes");
+            assertThat(incident.inKafka().get("o1")).as(output::toString).hasSize(10);
+            assertThat(incident.inKafka().get("o0")).as(output::toString).hasSize(5);
+            stack.deployAnew(Map.of("transforms.outbox.on.invalid.event", "hold"));
+            assertThat(incident.outboxctl(output, "deadletters", "redrive", "--all", "--yes"))
+                    .as(output::toString)
+                    .isZero();
+
+            incident.deliver(5);
         }
     }
 

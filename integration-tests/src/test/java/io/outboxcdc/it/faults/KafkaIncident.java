@@ -153,7 +153,7 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
                 .collect(Collectors.joining());
     }
 
-    private int outboxctl(StringWriter output, String... arguments) {
+    int outboxctl(StringWriter output, String... arguments) {
         PrintWriter printer = new PrintWriter(output, true);
         return Outboxctl.run(
                 Map.of(

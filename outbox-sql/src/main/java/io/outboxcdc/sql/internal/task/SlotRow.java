@@ -60,7 +60,8 @@ public record SlotRow(
     }
 
     private static SlotRow of(ResultSet row) throws SQLException {
-        Optional<Receipt> receipt = row.getString(7) == null
+        // An older plugin updates the position and leaves the receipt of its predecessor.
+        Optional<Receipt> receipt = row.getString(7) == null || row.getLong(9) != row.getLong(5)
                 ? Optional.empty()
                 : Optional.of(new Receipt(
                         row.getString(7),

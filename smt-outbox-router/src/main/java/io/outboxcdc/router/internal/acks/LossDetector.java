@@ -8,6 +8,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -30,6 +31,10 @@ public final class LossDetector {
 
     /** A broker can answer from stale metadata, so bad news counts only when it is repeated after this pause. */
     private static final Duration SECOND_LOOK = Duration.ofMillis(500);
+
+    /** So that a message names a partition of events rather than of heartbeats. */
+    private static final Comparator<TopicPartition> EVENTS_FIRST =
+            Comparator.comparing(partition -> partition.topic().startsWith("__"));
 
     private record Comparison(Set<String> deleted, Optional<String> loss, boolean complete) {}
 
@@ -166,7 +171,9 @@ public final class LossDetector {
         });
         Map<TopicPartition, End> ends = marks.isEmpty() ? Map.of() : logs.ends(marks.keySet(), timeout);
         Map<TopicPartition, Long> surviving = surviving(marks, ends, timeout);
-        for (Map.Entry<TopicPartition, End> entry : ends.entrySet()) {
+        for (Map.Entry<TopicPartition, End> entry : ends.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey(EVENTS_FIRST))
+                .toList()) {
             TopicPartition partition = entry.getKey();
             End end = entry.getValue();
             Mark mark = Objects.requireNonNull(marks.get(partition));
