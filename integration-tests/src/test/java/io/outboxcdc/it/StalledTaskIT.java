@@ -160,7 +160,7 @@ class StalledTaskIT {
                     .all()
                     .get();
 
-            assertThat(awaitFailure(connect).cause()).contains("DeliveryException", "quotas");
+            assertThat(awaitFailure(connect).cause()).contains("TOPIC_STALLED", "quotas");
         }
     }
 
