@@ -2,8 +2,10 @@ package io.outboxcdc.it;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -13,7 +15,9 @@ final class RepairModel {
     enum Defect {
         NONE,
         TOO_LARGE,
-        BAD_TYPE
+        BAD_TYPE,
+        /** Rejected by a transform after the router. */
+        BAD_CAST
     }
 
     enum SlotState {
@@ -49,7 +53,22 @@ final class RepairModel {
         }
     }
 
-    private record Insert(Event event, boolean valid, String replay) {}
+    /** One insertion of an event's row, which a later correction does not change. */
+    private record Insert(Event event, Defect defect, String replay) {}
+
+    /** A letter that holds its aggregate, or an event that waits after one. */
+    private record Waiting(Insert insert, boolean letter) {
+        /** A letter with a bad type holds its key under every type. */
+        boolean covers(String key, Defect defect) {
+            boolean badType = insert.defect == Defect.BAD_TYPE;
+            return insert.event.key.equals(key) && ((letter && badType) || badType == (defect == Defect.BAD_TYPE));
+        }
+    }
+
+    final boolean holds;
+
+    /** The defects that the connector's current configuration rejects. */
+    final Set<Defect> rejected = EnumSet.complementOf(EnumSet.of(Defect.NONE));
 
     final List<Event> events = new ArrayList<>();
     final List<SlotState> slots;
@@ -59,7 +78,10 @@ final class RepairModel {
 
     private final List<Insert> inFlight = new ArrayList<>();
 
-    RepairModel(int shards) {
+    private final List<Waiting> waiting = new ArrayList<>();
+
+    RepairModel(int shards, boolean holds) {
+        this.holds = holds;
         slots = new ArrayList<>(Collections.nCopies(shards, SlotState.READ));
     }
 
@@ -68,12 +90,33 @@ final class RepairModel {
     }
 
     void insert(Event event) {
-        inFlight.add(new Insert(event, event.defect == Defect.NONE, event.replay));
+        inFlight.add(new Insert(event, event.defect, event.replay));
         deliver();
     }
 
     boolean needsRow(Event event) {
-        return event.unresolved || isInFlight(event);
+        return event.unresolved || isInFlight(event) || isFollower(event);
+    }
+
+    void discard(Event event) {
+        event.unresolved = false;
+        event.discarded = true;
+        deliver();
+    }
+
+    boolean isFollower(Event event) {
+        return waiting.stream().anyMatch(each -> !each.letter && each.insert.event.equals(event));
+    }
+
+    boolean isOfHeldAggregate(Event event) {
+        return waiting.stream().anyMatch(each -> each.covers(event.key, event.defect));
+    }
+
+    /** As {@link RepairPipeline#waiting} describes them. */
+    List<String> waiting() {
+        return waiting.stream()
+                .map(each -> each.insert.event.id + (each.letter ? " letter" : ""))
+                .toList();
     }
 
     /** A lost slot's events arrive once each, as they are now, in their original order. */
@@ -91,20 +134,50 @@ final class RepairModel {
         return slots.get(event.shard) == SlotState.READ;
     }
 
-    private boolean isInFlight(Event event) {
+    boolean isInFlight(Event event) {
         return inFlight.stream().anyMatch(insert -> insert.event.equals(event));
     }
 
     private void deliver() {
-        for (Insert insert : inFlight) {
-            Event event = insert.event;
-            if (isRead(event)) {
-                kafka.computeIfAbsent(event.key + (insert.valid ? "" : " letters"), key -> new ArrayList<>())
-                        .add(insert.valid ? event.number + insert.replay : event.id.toString());
-                event.delivered |= insert.valid;
-                event.unresolved |= !insert.valid;
+        waiting.removeIf(each -> each.letter && each.insert.event.discarded && isRead(each.insert.event));
+        inFlight.stream()
+                .filter(insert -> isRead(insert.event))
+                .forEach(insert -> waiting.add(new Waiting(insert, false)));
+        inFlight.removeIf(insert -> isRead(insert.event));
+        int place = 0;
+        while (place < waiting.size()) {
+            if (!advance(place)) {
+                place++;
             }
         }
-        inFlight.removeIf(insert -> isRead(insert.event));
+    }
+
+    /** Returns whether the entry at this place has changed. A later insertion of a letter's row takes the letter's place. */
+    private boolean advance(int place) {
+        Insert insert = waiting.get(place).insert;
+        Event event = insert.event;
+        if (waiting.get(place).letter) {
+            for (int later = place + 1; later < waiting.size(); later++) {
+                if (waiting.get(later).insert.event.equals(event)) {
+                    waiting.set(place, waiting.remove(later));
+                    return true;
+                }
+            }
+            return false;
+        }
+        if (waiting.subList(0, place).stream().anyMatch(each -> each.letter && each.covers(event.key, insert.defect))) {
+            return false;
+        }
+        boolean valid = !rejected.contains(insert.defect);
+        kafka.computeIfAbsent(event.key + (valid ? "" : " letters"), key -> new ArrayList<>())
+                .add(valid ? event.number + insert.replay : event.id.toString());
+        event.delivered |= valid;
+        event.unresolved |= !valid;
+        if (holds && !valid) {
+            waiting.set(place, new Waiting(insert, true));
+        } else {
+            waiting.remove(place);
+        }
+        return true;
     }
 }

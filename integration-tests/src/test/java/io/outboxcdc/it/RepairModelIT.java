@@ -9,6 +9,7 @@ import org.junit.jupiter.api.function.Executable;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -19,15 +20,16 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 
 /**
- * Runs {@code -Drepair.sequences} sequences of repairs, with consecutive seeds from {@code -Drepair.seed}. A seed also decides the
- * layout. {@code -Drepair.pipelines} of each layout, at most three, run at once.
+ * Runs {@code -Drepair.sequences} sequences of repairs, with consecutive seeds from {@code -Drepair.seed}. CI derives its seed from
+ * the commit. A seed also decides the layout and whether letters hold their aggregates.
+ * {@code -Drepair.pipelines} of each layout, at most three, run at once.
  */
 @Tag("ci")
 class RepairModelIT extends OperatedPipeline {
     @Test
     void kafkaMatchesTheModelAfterEveryStep() throws Exception {
-        long first = Long.getLong("repair.seed", 1);
-        long end = first + Long.getLong("repair.sequences", 4);
+        long first = Long.getLong("repair.seed", Long.getLong("it.slice.seed", 1));
+        long end = first + Long.getLong("repair.sequences", 1);
         List<Layout> layouts = List.of(Layout.values());
         ExecutorService threads = Executors.newCachedThreadPool();
         List<Executable> results = new ArrayList<>();
@@ -36,10 +38,13 @@ class RepairModelIT extends OperatedPipeline {
                 Queue<Long> seeds = new ConcurrentLinkedQueue<>(LongStream.range(first, end)
                         .filter(seed -> layouts.get(Math.floorMod(seed, layouts.size())) == layout)
                         .boxed()
+                        .sorted(Comparator.comparing(RepairSequence::holds))
                         .toList());
+                Map<String, String> settings =
+                        RepairSettings.of(new RepairModel(1, seeds.stream().allMatch(RepairSequence::holds)));
                 for (int n = Math.min(seeds.size(), Integer.getInteger("repair.pipelines", 1)); n > 0; n--) {
                     RepairPipeline own =
-                            new RepairPipeline(pipeline.stack(), "model" + results.size(), layout, Map.of());
+                            new RepairPipeline(pipeline.stack(), "model" + results.size(), layout, settings);
                     Future<Boolean> result = threads.submit(() -> run(own, seeds));
                     results.add(result::get);
                 }

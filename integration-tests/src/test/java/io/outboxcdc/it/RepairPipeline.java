@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 import org.apache.kafka.clients.admin.Admin;
@@ -20,6 +21,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +68,8 @@ final class RepairPipeline implements AutoCloseable {
     private final PostgresAddress address;
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Map<String, List<String>> records = new TreeMap<>();
+    private final Map<Shard, Map<String, String>> deployed = new HashMap<>();
+    private List<String> lastHeaders = List.of();
 
     RepairPipeline(LocalStack stack, String name, Layout layout, Map<String, String> settings) throws Exception {
         this.stack = stack;
@@ -122,6 +126,59 @@ final class RepairPipeline implements AutoCloseable {
                 "4096"));
         settings.putAll(overrides);
         stack.connect().put(shard.connector(name), ConnectorVariant.json(settings));
+        deployed.put(shard, overrides);
+    }
+
+    /** Waits until the tasks that were reading have restarted with these settings. */
+    void reconfigure(Map<String, String> overrides) throws SQLException {
+        for (Shard shard : shards) {
+            if (!overrides.equals(deployed.get(shard))) {
+                List<String> before = reader(shard);
+                deploy(shard, overrides);
+                await().atMost(SOON).until(() -> {
+                    assertNoTaskFailed();
+                    return before.isEmpty() || !before.containsAll(reader(shard));
+                });
+                if (!before.isEmpty()) {
+                    awaitConfirmed(shard);
+                }
+            }
+        }
+    }
+
+    private List<String> reader(Shard shard) throws SQLException {
+        return Sql.texts(
+                database,
+                "SELECT active_pid::text FROM pg_replication_slots WHERE active AND slot_name = ?",
+                shard.slot());
+    }
+
+    /** Adds and publishes a column, whose default is its name. */
+    void addColumn(String column) throws SQLException {
+        execute("ALTER TABLE outbox ADD COLUMN %1$s text DEFAULT '%1$s'".formatted(column));
+        if (layout != Layout.OWN_TABLE) {
+            scripts().only("30_publication.sql").applyTo(database);
+        }
+    }
+
+    void assertNoTaskFailed() {
+        shards.forEach(
+                shard -> stack.connect().status(shard.connector(name)).ifPresent(ConnectorStatus::throwIfFailed));
+    }
+
+    void awaitRunning(Shard shard) {
+        stack.connect().awaitRunning(shard.connector(name), SOON);
+    }
+
+    /** The ids of the held events, and of the letters that hold them. */
+    List<String> waiting() throws SQLException {
+        return Sql.texts(
+                database,
+                "SELECT concat(event_id, CASE WHEN reason IS NOT NULL THEN ' letter' END) FROM outbox_waiting");
+    }
+
+    List<String> lastHeaders() {
+        return lastHeaders;
     }
 
     void execute(String sql, Object... values) throws SQLException {
@@ -133,11 +190,12 @@ final class RepairPipeline implements AutoCloseable {
         database.setAutoCommit(false);
         for (RepairModel.Event event : events) {
             execute(
-                    "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload, headers) VALUES (?, ?, ?, to_jsonb(rpad(?, 3000)), jsonb_build_object('padding', repeat('x', ?)))",
+                    "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload, headers) VALUES (?, ?, ?, to_jsonb(rpad(?, 3000)), jsonb_build_object(?::text, repeat('x', ?)))",
                     event.id,
                     event.defect == RepairModel.Defect.BAD_TYPE ? "not a topic" : "order",
                     event.key,
                     String.valueOf(event.number),
+                    event.defect == RepairModel.Defect.BAD_CAST ? "cast" : "padding",
                     event.defect == RepairModel.Defect.TOO_LARGE ? 2000 : 1);
         }
         database.setAutoCommit(true);
@@ -146,6 +204,7 @@ final class RepairPipeline implements AutoCloseable {
     /** By key: each event as its payload and replay name, and each letter as its id. The caller may clear it. */
     Map<String, List<String>> records() {
         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(20))) {
+            lastHeaders = Topics.headers(record);
             boolean letter = record.topic().endsWith("dead-letter");
             String replay =
                     record.headers().lastHeader("outbox-replay") == null ? "" : Topics.header(record, "outbox-replay");
@@ -229,19 +288,25 @@ final class RepairPipeline implements AutoCloseable {
         database.close();
     }
 
+    private SqlScripts scripts() {
+        return SqlScripts.bundled()
+                .with("outbox.slot_name", name)
+                .with("outbox.publication_name", name)
+                .with("outbox.shards", String.valueOf(shards.size()))
+                .with("outbox.partition_by", layout == Layout.PARTITIONED ? "day" : "none");
+    }
+
     private void install() throws SQLException {
         if (layout == Layout.OWN_TABLE) {
             execute(OWN_TABLE);
+            SqlScripts.bundled()
+                    .only("10_roles.sql", "15_event_rules.sql", "55_holds.sql")
+                    .applyTo(database);
             execute("CREATE PUBLICATION " + name + " FOR TABLE outbox");
             execute("SELECT pg_create_logical_replication_slot(?, 'pgoutput')", name);
             return;
         }
-        SqlScripts.bundled()
-                .with("outbox.slot_name", name)
-                .with("outbox.publication_name", name)
-                .with("outbox.shards", String.valueOf(shards.size()))
-                .with("outbox.partition_by", layout == Layout.PARTITIONED ? "day" : "none")
-                .applyTo(database);
+        scripts().applyTo(database);
         execute("ALTER TABLE outbox DROP CONSTRAINT outbox_event_legal");
         if (layout != Layout.PARTITIONED) {
             execute(

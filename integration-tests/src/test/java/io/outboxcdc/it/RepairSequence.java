@@ -11,17 +11,15 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** One seeded sequence. Each step acts on the pipeline and on the model, and Kafka must then match the model exactly. */
 final class RepairSequence {
-    private static final int STEPS = 12;
+    private static final int STEPS = 14;
     private static final List<String> RECOVERY_STEPS =
             List.of("Stopping", "Recreating", "Reinserting", "Advancing", "Deleting", "Resuming");
 
@@ -29,6 +27,8 @@ final class RepairSequence {
     private final long seed;
     private final SplittableRandom random;
     private final RepairModel model;
+    private final RepairSettings settings;
+    private final RepairChecks checks;
     private final List<String> keys = new ArrayList<>();
     private final List<String> steps = new ArrayList<>();
 
@@ -36,7 +36,9 @@ final class RepairSequence {
         this.pipeline = pipeline;
         this.seed = seed;
         this.random = new SplittableRandom(seed);
-        this.model = new RepairModel(pipeline.shards.size());
+        this.model = new RepairModel(pipeline.shards.size(), holds(seed));
+        this.settings = new RepairSettings(pipeline, model, "tenant_" + Long.toHexString(seed));
+        this.checks = new RepairChecks(pipeline, model);
         for (int key = 0; key < 2; key++) {
             keys.add(Sql.text(
                     pipeline.database,
@@ -46,13 +48,20 @@ final class RepairSequence {
         }
     }
 
+    /** Consecutive seeds cover every layout with and without {@code hold}. */
+    static boolean holds(long seed) {
+        return Math.floorDiv(seed, Layout.values().length) % 2 == 0;
+    }
+
     /** Returns the steps. Leaves every connector running and every letter resolved. */
     List<String> run() {
         try {
             pipeline.records().clear();
+            steps.add(model.holds ? "hold" : "dead-letter");
+            settings.deploy();
             write(5);
             while (steps.size() < STEPS) {
-                compare();
+                checks.compare();
                 step();
             }
             finish();
@@ -67,13 +76,17 @@ final class RepairSequence {
 
     private void step() throws Exception {
         int shard = random.nextInt(model.slots.size());
-        switch (random.nextInt(16)) {
+        switch (random.nextInt(18)) {
             case 0, 1 -> write(1 + random.nextInt(3));
             case 2, 3, 4, 5 -> replay();
             case 6, 7, 8 -> redrive();
             case 9 -> discard();
             case 10 -> retention();
             case 11, 12 -> fault(shard);
+            case 13 ->
+                settings.accept(pick(List.of(Defect.TOO_LARGE, Defect.BAD_CAST)))
+                        .ifPresent(steps::add);
+            case 14 -> settings.addColumn().ifPresent(steps::add);
             default -> {
                 if (model.slots.get(shard) != SlotState.READ
                         && (model.slots.get(shard) != SlotState.STOPPED || oneIn(6))) {
@@ -92,18 +105,27 @@ final class RepairSequence {
                 recover(shard, false);
             }
         }
-        compare();
+        checks.compare();
+        // A release can reject the next event.
+        do {
+            redriveAll();
+            checks.compare();
+        } while (!model.where(event -> event.unresolved).isEmpty());
+        // Shows the positions and decisions that all earlier steps have left, and a last write exposes surplus records.
+        replay("--aggregate-id=" + String.join(" --aggregate-id=", keys), model.events, "z", false);
+        write(List.of(event(0, Defect.NONE), event(1, Defect.NONE)));
+        checks.compare();
+        settings.assertInEffect();
+    }
+
+    private void redriveAll() throws IOException {
         List<Event> letters = model.where(event -> event.unresolved);
         steps.add("redrive all " + letters);
         Result all = pipeline.run(
                         "deadletters redrive --all --out-of-order --set=aggregate_type=order --set-null=headers")
                 .expect(0);
-        assertThat(all.number("/delivered")).as(all.text()).isEqualTo(letters.size());
         letters.forEach(event -> redriven(event, true));
-        // Shows the positions and decisions that all earlier steps have left, and a last write exposes surplus records.
-        replay("--aggregate-id=" + String.join(" --aggregate-id=", keys), model.events, "z", false);
-        write(List.of(event(0, Defect.NONE), event(1, Defect.NONE)));
-        compare();
+        checks.assertReported(all, letters);
     }
 
     private void write(int count) throws SQLException {
@@ -142,6 +164,7 @@ final class RepairSequence {
         List<Event> rows = selected.stream().filter(event -> event.hasRow).toList();
         List<Event> due = rows.stream()
                 .filter(event -> !event.unresolved && !event.discarded && !event.replay.equals(name))
+                .filter(event -> !model.isOfHeldAggregate(event))
                 .limit(interrupt ? 1 : Long.MAX_VALUE)
                 .toList();
         Result result = pipeline.run(
@@ -152,17 +175,18 @@ final class RepairSequence {
             result.expect(1);
             return;
         }
+        for (Event event : due) {
+            event.replay = name;
+            model.insert(event);
+        }
         if (result.expect(interrupt && !due.isEmpty() ? -1 : 0).exitCode() == 0) {
-            assertReported(result, due);
-            assertThat(Stream.of("ALREADY_REPLAYED", "DEAD_LETTER", "DISCARDED")
+            checks.assertReported(result, due);
+
+            assertThat(Stream.of("ALREADY_REPLAYED", "DEAD_LETTER", "DISCARDED", "HELD")
                             .mapToInt(reason -> result.number("/skipped/" + reason))
                             .sum())
                     .as(result.text())
                     .isEqualTo(rows.size() - due.size());
-        }
-        for (Event event : due) {
-            event.replay = name;
-            model.insert(event);
         }
     }
 
@@ -191,7 +215,7 @@ final class RepairSequence {
                     .as("overtaken by")
                     .isEmpty();
             redriven(event, correct);
-            assertReported(result.expect(0), List.of(event));
+            checks.assertReported(result.expect(0), List.of(event));
         }
     }
 
@@ -210,8 +234,7 @@ final class RepairSequence {
             Event event = pick(letters);
             steps.add("discard " + event);
             pipeline.run("deadletters discard " + event.id).expect(0);
-            event.unresolved = false;
-            event.discarded = true;
+            model.discard(event);
         }
     }
 
@@ -252,33 +275,6 @@ final class RepairSequence {
             assertThat(result.expect(0, 3, 4).number("/lost")).as(result.text()).isZero();
             model.recover(shard);
         }
-    }
-
-    private void assertReported(Result result, List<Event> reinserted) {
-        Map<String, Long> expected = reinserted.stream()
-                .collect(Collectors.groupingBy(
-                        event -> !model.isRead(event)
-                                ? "/pending"
-                                : event.defect == Defect.NONE ? "/delivered" : "/dead_lettered",
-                        Collectors.counting()));
-        for (String count : List.of("/pending", "/delivered", "/dead_lettered")) {
-            assertThat(result.number(count))
-                    .as("%s in %s", count, result.text())
-                    .isEqualTo(expected.getOrDefault(count, 0L).intValue());
-        }
-    }
-
-    private void compare() {
-        long deadline = System.nanoTime() + RepairPipeline.SOON.toNanos();
-        Map<String, List<String>> records = pipeline.records();
-        while (size(records) < size(model.kafka) && System.nanoTime() < deadline) {
-            records = pipeline.records();
-        }
-        assertThat(records).isEqualTo(model.kafka);
-    }
-
-    private static int size(Map<String, List<String>> records) {
-        return records.values().stream().mapToInt(List::size).sum();
     }
 
     private boolean oneIn(int chances) {
