@@ -1,18 +1,22 @@
 package io.outboxcdc.operations.slot;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.HoldTables;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.table.MappedTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Divides undelivered events between a recovery and the connector's holds. The recovery deletes the offset by which the task would
- * settle its last steps, so they are settled here from what Kafka has.
+ * settle its last steps, so they are settled here, from that offset and from what Kafka has.
  */
 final class HeldRows {
 
@@ -27,7 +31,61 @@ final class HeldRows {
             WHERE entry.slot_name = ? AND reader.slot_name = entry.slot_name AND added_step > committed_step AND place = added_step
               AND event_id IN (SELECT id FROM %s)""";
 
+    /** As the task does at its start, unless the database has lost or undone steps that the offset covers. */
+    private static final String COMMIT = """
+            WITH reader AS (
+                UPDATE %s SET committed_step = step FROM (VALUES (?::bigint, ?::bigint)) AS stored (step, writes)
+                WHERE slot_name = ? AND step > committed_step AND writes <= version AND NOT (step > undone_after AND step < undone_before)
+                RETURNING slot_name, step)
+            DELETE FROM %s AS entry USING reader WHERE entry.slot_name = reader.slot_name AND removed_step <= step""";
+
+    /** A lost event would wait after the later ones that are held, so their hold is rebuilt, provided that all still have rows. */
+    private static final String AFTER_LOST_EVENT = """
+            WITH entry AS (SELECT event_id AS id, aggregate_id FROM %1$s WHERE slot_name = %2$s),
+            event AS (
+                SELECT id, aggregate_id, bool_or(known.id IS NULL) OVER (PARTITION BY aggregate_id ORDER BY %4$s) AS after_loss
+                FROM %3$s LEFT JOIN (SELECT id FROM entry UNION SELECT id FROM pg_temp.arrived WHERE delivered IS NOT NULL) AS known USING (id)
+                WHERE aggregate_id IN (SELECT aggregate_id FROM entry))
+            DELETE FROM %1$s WHERE slot_name = %2$s AND aggregate_id IN (
+                SELECT aggregate_id FROM entry LEFT JOIN event USING (id, aggregate_id) GROUP BY 1 HAVING bool_and(after_loss IS TRUE))""";
+
     private HeldRows() {}
+
+    /** The task records its committed steps up to a second late. Replaying those would duplicate their dead letters. */
+    static void commitStoredSteps(Connection connection, RecoveryTarget target) throws SQLException {
+        List<TableId> outboxes = target.scope().tables().routed(connection);
+        if (!target.scope().tables().pipeline().holdsAggregates() || lostByKafka(connection, target.slot(), outboxes)) {
+            return;
+        }
+        JsonNode offsets =
+                target.connector().client().offsets(target.connector().name());
+        for (JsonNode stored : offsets) {
+            // Connect also keeps the offsets of a former topic.prefix.
+            if (!target.scope()
+                    .tables()
+                    .pipeline()
+                    .topicPrefix()
+                    .equals(Optional.of(stored.at("/partition/server").asText()))) {
+                continue;
+            }
+            JsonNode offset = stored.path("offset");
+            for (TableId outbox :
+                    HoldTables.of(connection, outboxes::contains, false).outboxes()) {
+                Sql.execute(
+                        connection,
+                        COMMIT.formatted(
+                                Sql.related(outbox, "hold_reader").sql(),
+                                Sql.related(outbox, "held").sql()),
+                        offset.path("outbox_hold_step").asLong(),
+                        offset.path("outbox_hold_version").asLong(Long.MAX_VALUE),
+                        target.slot());
+            }
+        }
+    }
+
+    private static boolean lostByKafka(Connection connection, String slot, List<TableId> outboxes) throws SQLException {
+        return SlotRegistry.of(connection, slot, outboxes).read().stream().anyMatch(SlotRegistration::lostByKafka);
+    }
 
     /** Removes the events that the connector will release itself. */
     static void removeFrom(ReplayQueue queue, Connection connection, String slot, List<MappedTable> tables)
@@ -42,6 +100,11 @@ final class HeldRows {
                     UNCOMMITTED.formatted(
                             held, Sql.related(outbox, "hold_reader").sql(), queue.table()),
                     slot);
+            if (lostByKafka(connection, slot, List.of(outbox))) {
+                Sql.execute(
+                        connection,
+                        AFTER_LOST_EVENT.formatted(held, Sql.literal(slot), queue.table(), RowOrder.COLUMNS));
+            }
         }
         if (!holds.isEmpty()) {
             queue.removeIf(

@@ -50,6 +50,7 @@ public final class SlotRecovery {
                 database.recordUnattendedStop(true);
             }
             stopConnector();
+            HeldRows.commitStoredSteps(planner.connection(), planner.target());
             result = Optional.of(replay(planner.replan()));
         } else if (plan.action() == Action.RESTART) {
             // Unlike a restart request, this clears the old failure, so the next one is known to be new.
