@@ -66,15 +66,26 @@ final class RepairSettings {
         return Optional.of("accept " + defect);
     }
 
-    /** The router rightly fails on a streamed row that lacks a required column, so the header waits until no such row is in a slot. */
+    /**
+     * The router fails on a streamed row that lacks a required column, so the header waits until no such row is in a slot. That includes
+     * a held event until a later offset covers it.
+     */
     Optional<String> addColumn() throws SQLException {
         boolean adds = !added;
         if (adds) {
             pipeline.addColumn(column);
             added = true;
         }
-        if (placed || !model.where(model::isInFlight).isEmpty()) {
+        if (placed
+                || !model.where(event -> model.isInFlight(event) || (model.isFollower(event) && !model.isRead(event)))
+                        .isEmpty()) {
             return adds ? Optional.of("add a column") : Optional.empty();
+        }
+        for (int shard : model.where(model::isFollower).stream()
+                .map(event -> event.shard)
+                .distinct()
+                .toList()) {
+            pipeline.awaitConfirmed(pipeline.shards.get(shard));
         }
         placed = true;
         deploy();
