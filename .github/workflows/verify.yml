@@ -23,7 +23,7 @@ jobs:
           java-version: 17
           cache: maven
       # GitHub sets CI=true, with which a test fails when its program is missing.
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends postgresql-client
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends postgresql-client pgbouncer prometheus
       - run: mvn verify
         env:
           MAVEN_ARGS: --batch-mode --no-transfer-progress

@@ -21,6 +21,7 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 /** At-least-once on a worker with Connect's defaults, which stores offsets, and so advances the slot, once a minute. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DefaultWorkerIT {

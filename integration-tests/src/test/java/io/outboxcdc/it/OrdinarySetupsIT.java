@@ -24,6 +24,7 @@ import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 /** The health tools on pipelines that differ from the shipped one in common ways. */
 @Tag("full")
 class OrdinarySetupsIT extends OperatedPipeline {

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+
 /** Finds partitioning that makes rows move. PostgreSQL logs a move as a delete and an insert, so the event is published again. */
 final class PartitionMoveCheck {
 

@@ -9,6 +9,7 @@ import io.outboxcdc.admin.model.TableId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+
 /** Finds stuck retention, which raises no error while the outbox grows. It skips the tables that the role cannot read. */
 record RetentionCheck(Connection connection, TableId outbox) {
 

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+
 /** Findings that are too costly for every sample, and can wait for a lock on the outbox. The caller sets a timeout. */
 public final class TableFindings {
 

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.model.Pipeline;
 
 import java.time.Duration;
 import java.util.Optional;
+
 /**
  * How often a healthy pipeline shows progress. A slot advances only when Connect stores an offset, and an idle connector has a new
  * offset only with a heartbeat.

@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.internal.state;
 
 import java.time.Duration;
+
 /**
  * Estimates how late events reach Kafka. The age of the slot's position overstates that by up to {@link Cadence#confirmationDelay()}.
  * So until a confirmation is overdue, the lag is measured at the walsender and by the heartbeats, which queue with the events.

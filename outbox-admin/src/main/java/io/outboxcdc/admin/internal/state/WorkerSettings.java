@@ -2,6 +2,7 @@ package io.outboxcdc.admin.internal.state;
 
 import java.time.Duration;
 import java.util.Optional;
+
 /** The worker's settings, as the task recorded them in its offset. Debezium's class and older plugins record none. */
 public record WorkerSettings(Optional<Boolean> exactlyOnce, Optional<Duration> offsetFlushInterval) {
 
