@@ -26,6 +26,17 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <!-- For the audit, which uses the comparison of outboxctl verify. Debezium and Connect stay out. -->
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-operations</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- The upkeep that outboxctl maintain runs too. -->
     <dependency>
       <groupId>io.outboxcdc</groupId>

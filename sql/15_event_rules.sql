@@ -33,7 +33,8 @@ BEGIN
         ('public.outbox_upkeep', 'only_row'), ('public.outbox_retention_mark', 'only_row'),
         ('public.outbox_partition', 'sealed_lsn'), ('public.outbox_shard', 'leased_until'),
         ('public.outbox_relay', 'alive_until'), ('public.outbox_kept_row', 'kept_at'),
-        ('public.outbox_schema_version', 'given'),
+        ('public.outbox_schema_version', 'given'), ('public.outbox_audit_state', 'routed_xid'),
+        ('public.outbox_audit_mark', 'before_xid'), ('public.outbox_audit_event', 'found_at'),
         ('public.outbox_large_row', 'row_xmin'), ('public.outbox_letter_scan', 'next_offset')) AS internal (name, marker)
     WHERE to_regclass(name) IS NOT NULL
       AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass(name) AND attname = marker);

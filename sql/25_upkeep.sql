@@ -281,6 +281,18 @@ BEGIN
 END
 $large$;
 
+-- Whether the audit has found events missing from Kafka. Its tables, from 57_audit.sql, are optional.
+CREATE OR REPLACE FUNCTION public.outbox_lacks_events(slot name) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $lacks$
+BEGIN
+    IF to_regclass('public.outbox_audit_event') IS NULL THEN
+        RETURN false;
+    END IF;
+    RETURN EXISTS (SELECT FROM public.outbox_audit_event
+        WHERE pipeline = regexp_replace(slot, '_[0-9]+_of_[0-9]+$', '') COLLATE "default" AND state = 'missing');
+END
+$lacks$;
+
 CREATE OR REPLACE FUNCTION public.outbox_slots_behind(wanted pg_lsn) RETURNS text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
     SELECT coalesce(
@@ -294,6 +306,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
                     THEN 'is no logical slot of this database'
                 WHEN s.wal_status = 'lost' THEN 'is lost'
                 WHEN r.owes_events THEN 'has a replay pending'
+                WHEN public.outbox_lacks_events(r.slot_name) THEN 'has events that the audit found missing from Kafka'
                 WHEN wanted > coalesce(s.confirmed_flush_lsn, '0/0') THEN
                     format('has confirmed %s, not yet %s', coalesce(s.confirmed_flush_lsn, '0/0'), wanted)
                 -- An idle slot may have been advanced or recreated. The connector rules that out when it starts.
@@ -452,7 +465,7 @@ $delete$;
 CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark', 'public.outbox_kept_row',
     'public.outbox_large_row', 'public.outbox_letter_scan'], ARRAY['public.outbox_keep_rows(text[])', 'public.outbox_letter_limit(int)',
     'public.outbox_kept_query()', 'public.outbox_kept_reason()', 'public.outbox_note_large_rows(regclass, tid[])',
-    'public.outbox_look_at_columns()', 'public.outbox_altered_rows()',
+    'public.outbox_look_at_columns()', 'public.outbox_altered_rows()', 'public.outbox_lacks_events(name)',
     'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
     'public.outbox_slots_behind(pg_lsn)', 'public.outbox_delete_old()', 'public.outbox_keep_events(name, pg_lsn, pg_lsn)']);
 
@@ -462,6 +475,7 @@ GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO out
 REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]), public.outbox_kept_query(), public.outbox_kept_reason(),
     public.outbox_note_large_rows(regclass, tid[]) FROM PUBLIC;
 REVOKE ALL ON FUNCTION public.outbox_letter_limit(int), public.outbox_look_at_columns(), public.outbox_altered_rows() FROM PUBLIC;
+REVOKE ALL ON FUNCTION public.outbox_lacks_events(name) FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION public.outbox_letter_limit(int) TO outbox_cdc;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;
 GRANT SELECT ON public.outbox_upkeep, public.outbox_kept_row TO outbox_monitor;

@@ -1197,6 +1197,48 @@ tests:
       - eval_time: 10m
         alertname: OutboxRelayVeryLate
         exp_alerts: []
+  - name: OutboxEventsMissing fires, but not for events that could not be audited
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_audit_missing_events{database="shop", slot="outbox"}'
+        values: '0 0 0 1 1'
+      - series: 'outbox_slot_audit_unverified_events{database="shop", slot="outbox"}'
+        values: '9x5'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: OutboxEventsMissing
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: OutboxEventsMissing
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              database: shop
+              slot: outbox
+            exp_annotations:
+              summary: "Committed events are missing from Kafka (database shop, slot outbox)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxeventsmissing
+  - name: OutboxEventsDuplicated fires, but not for events that could not be audited
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_audit_duplicated_events{database="shop", slot="outbox"}'
+        values: '0 0 0 1 1'
+      - series: 'outbox_slot_audit_unverified_events{database="shop", slot="outbox"}'
+        values: '9x5'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: OutboxEventsDuplicated
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: OutboxEventsDuplicated
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              database: shop
+              slot: outbox
+            exp_annotations:
+              summary: "Events were duplicated despite exactly-once delivery (database shop, slot outbox)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxeventsduplicated
   - name: OutboxEventsOwed fires
     interval: 1m
     input_series:

@@ -373,6 +373,22 @@ groups:
         annotations:
           summary: Events have waited for the polling relay for five minutes (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrelayverylate
+      - alert: OutboxEventsMissing
+        expr: '(outbox_slot_audit_missing_events > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxEventsMissing", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        keep_firing_for: 60s
+        labels:
+          severity: page
+        annotations:
+          summary: Committed events are missing from Kafka (database {{ $labels.database }}, slot {{ $labels.slot }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxeventsmissing
+      - alert: OutboxEventsDuplicated
+        expr: '(outbox_slot_audit_duplicated_events > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxEventsDuplicated", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        keep_firing_for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: Events were duplicated despite exactly-once delivery (database {{ $labels.database }}, slot {{ $labels.slot }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxeventsduplicated
       - alert: OutboxEventsOwed
         expr: '(outbox_slot_owes_events == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxEventsOwed", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         for: 300s

@@ -243,6 +243,28 @@ class ModuleArrowsTest {
     }
 
     @Test
+    void theAuditLoadsNeitherDebeziumNorConnect() {
+        String[] comparison = {
+            "io.outboxcdc.operations",
+            "..operations.audit",
+            "..operations.verify",
+            "..operations.table",
+            "..operations.topic"
+        };
+        noClasses()
+                .that()
+                .resideInAnyPackage(comparison)
+                .or()
+                .resideInAPackage("io.outboxcdc.monitor..")
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.outboxcdc.operations..")
+                        .and(not(resideInAnyPackage(comparison)))
+                        .or(resideInAnyPackage("io.outboxcdc.router..", "io.debezium..", "org.apache.kafka.connect..")))
+                .because("the monitor ships outbox-operations without its dependencies")
+                .check(OURS);
+    }
+
+    @Test
     void ofTheClientTheMonitorKnowsOnlyTheUpkeep() {
         ArchRule rule = noClasses()
                 .that()

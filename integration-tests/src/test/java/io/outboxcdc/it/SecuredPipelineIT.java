@@ -2,8 +2,14 @@ package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.audit.Audit;
+import io.outboxcdc.operations.verify.KafkaTopicLog;
+import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
+import org.apache.kafka.common.KafkaException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -123,6 +129,36 @@ class SecuredPipelineIT {
             await().atMost(SOON)
                     .until(() -> slot(monitor).path("state").asText().equals("OK"));
         }
+    }
+
+    @Test
+    @Order(1)
+    void theAuditWorksWithTheMonitorsAclsAndReportsNoLossWithFewer() throws Exception {
+        Audit audit = new Audit(
+                new DatabaseAddress(
+                        PostgresUrl.parse(secured.jdbcUrl() + "&user=outbox_monitor", Map.of("PGPASSWORD", PASSWORD))),
+                "outbox",
+                Audit.SMALL_TABLE_BYTES);
+        auditUntil(audit, "outbox-monitor", "verified = 0");
+        outbox.insert(OutboxRow.of("audited"));
+
+        // The connector may describe the topic but not read it, and billing cannot see it.
+        assertThatThrownBy(() -> auditUntil(audit, "outbox-connector", "verified = 1"))
+                .isInstanceOf(KafkaException.class);
+        assertThat(outbox.text("SELECT obstacle FROM outbox_audit_state")).contains("outbox.event.");
+        auditUntil(audit, "outbox-monitor", "verified = 1");
+        auditUntil(audit, "billing", "unverified = 1");
+
+        assertThat(outbox.text("SELECT count(*) FROM outbox_audit_event")).isEqualTo("0");
+    }
+
+    private static void auditUntil(Audit audit, String login, String checkpoint) throws IOException {
+        Pipeline pipeline = Pipeline.of(secured.connector());
+        await().atMost(SOON).pollInterval(Duration.ofSeconds(1)).until(() -> {
+            audit.round(pipeline, () -> new KafkaTopicLog(secured.client(login), pipeline));
+            return !outbox.text("SELECT count(*) FROM outbox_audit_mark WHERE " + checkpoint)
+                    .equals("0");
+        });
     }
 
     @Test

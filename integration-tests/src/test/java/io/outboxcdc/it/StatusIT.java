@@ -41,7 +41,7 @@ class StatusIT {
             page.navigate(watched.monitor().url().toString());
             assertThat(status(watched, 0)).startsWith("HEALTHY").contains("events written per second");
             assertThat(page.locator(".stages .good")).hasCount(4);
-            assertThat(page.locator(".stages .quiet")).containsText("Consumers");
+            assertThat(page.locator(".stages .quiet")).containsText(new String[] {"Consumers", "not audited"});
 
             watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
             assertThat(page.locator(".reasons")).containsText("1 TOPIC_ILLEGAL");

@@ -1,10 +1,12 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.health.AuditStage;
 import io.outboxcdc.admin.internal.metric.Measurement;
 import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.Failover;
 import io.outboxcdc.admin.internal.state.Forecast;
 import io.outboxcdc.admin.internal.state.Mismatch.Skipped;
@@ -84,6 +86,17 @@ final class SlotDetails {
                             + slot.expected().slot() + "'.");
         }
         Optional<ServerFacts> server = snapshot.lastKnown(slot.expected());
+        Optional<AuditFacts> audit =
+                server.map(facts -> facts.audits().get(slot.expected().slot()));
+        if (rule == AlertRule.EVENTS_MISSING) {
+            audit.filter(found -> found.missing().count() > 0)
+                    .map(found -> AuditStage.missing(found, slot.expected()))
+                    .ifPresent(sentences::add);
+        } else if (rule == AlertRule.EVENTS_DUPLICATED) {
+            audit.filter(found -> found.duplicated().count() > 0)
+                    .map(AuditStage::duplicated)
+                    .ifPresent(sentences::add);
+        }
         if (rule.metrics().contains(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO)) {
             server.map(facts -> facts.outboxes().get(slot.expected().slot()))
                     .map(SlotDetails::partitions)

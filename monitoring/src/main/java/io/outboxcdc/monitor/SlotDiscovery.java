@@ -53,6 +53,7 @@ final class SlotDiscovery {
                 given.alerts(),
                 given.actions(),
                 given.upkeeps(),
+                given.audits(),
                 given.secrets());
     }
 

@@ -69,6 +69,7 @@ public final class SlotMonitor implements AutoCloseable {
     private final Trends trends = new Trends();
     private final AlertDetails details;
     private final UpkeepSchedule upkeep;
+    private final AuditSchedule audits;
     private final UnresolvedWatch unresolved;
     private volatile View view = View.NONE;
     private final ReadOnlyServer server;
@@ -91,6 +92,7 @@ public final class SlotMonitor implements AutoCloseable {
                 configuration.secrets(), configuration.thresholds().writerAge());
         this.actions = new Actions(configuration.actions(), sources);
         this.upkeep = new UpkeepSchedule(configuration);
+        this.audits = new AuditSchedule(configuration);
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
         this.stateFile = new StateFile(configuration.stateFile());
         this.server = ReadOnlyServer.start(
@@ -138,6 +140,7 @@ public final class SlotMonitor implements AutoCloseable {
         SlotMonitor monitor = new SlotMonitor(configuration, List.of(more));
         monitor.restore();
         monitor.upkeep.start();
+        monitor.audits.start();
         var unused = monitor.loop.scheduleAtFixedRate(
                 monitor::tick, 0, configuration.sampleInterval().toMillis(), TimeUnit.MILLISECONDS);
         return monitor;
@@ -152,6 +155,7 @@ public final class SlotMonitor implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+        audits.close();
         upkeep.close();
         loop.shutdown();
         try {

@@ -27,6 +27,7 @@ final class ScriptSource {
             "40_slot.sql",
             "50_grants.sql",
             "55_holds.sql",
+            "57_audit.sql",
             "60_table_free.sql",
             "65_polling.sql",
             "70_inbox.sql");

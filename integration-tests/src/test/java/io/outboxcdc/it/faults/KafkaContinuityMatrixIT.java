@@ -1,6 +1,5 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.Shell;
 import io.outboxcdc.it.TestHome;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StackProcess;
@@ -50,9 +49,9 @@ class KafkaContinuityMatrixIT {
             restoreWhileTheWorkerIsStopped(incident, 600);
 
             // A running task overwrites the restored offset with a current one.
-            backUp(stack.stack());
+            BrokerDisk.backUp(stack.stack());
             incident.deliver(600);
-            restore(stack.stack());
+            BrokerDisk.restore(stack.stack());
             incident.awaitSuspendedRetention();
             FaultStack.killAndStart(stack.worker());
             incident.assertGapAndRecover();
@@ -108,14 +107,14 @@ class KafkaContinuityMatrixIT {
             stack.deployAnew(Map.of(
                     "transforms.outbox.on.invalid.event", "hold", "transforms.outbox.max.record.bytes", "20000"));
             incident.deliver(5);
-            backUp(stack.stack());
+            BrokerDisk.backUp(stack.stack());
             incident.committed().get("o0").add(UUID.fromString(stack.text("""
         INSERT INTO outbox (id, aggregate_type, aggregate_id, payload)
         VALUES (gen_random_uuid(), 'order', 'o0', to_jsonb(repeat('x', 30000))) RETURNING id""")));
             incident.write(5);
             stack.awaitConfirmed();
             stack.worker().stop();
-            restore(stack.stack());
+            BrokerDisk.restore(stack.stack());
             stack.worker().start();
             await().atMost(SOON).until(() -> incident.failure().contains("OFFSET_GAP:"));
 
@@ -189,34 +188,13 @@ class KafkaContinuityMatrixIT {
 
     private static void restoreWhileTheWorkerIsStopped(KafkaIncident incident, int aggregates) throws Exception {
         incident.deliver(aggregates);
-        backUp(incident.stack());
+        BrokerDisk.backUp(incident.stack());
         incident.deliver(aggregates);
         incident.stack().connectProcess().stop();
-        restore(incident.stack());
+        BrokerDisk.restore(incident.stack());
         incident.write(1);
         incident.stack().connectProcess().start();
         incident.assertGapAndRecover();
-    }
-
-    private static void backUp(LocalStack stack) throws Exception {
-        stack.kafkaProcess().freeze();
-        try {
-            inBrokerFolder(stack, "cp -a data backup");
-        } finally {
-            stack.kafkaProcess().thaw();
-        }
-    }
-
-    private static void restore(LocalStack stack) throws Exception {
-        stack.kafkaProcess().kill();
-        inBrokerFolder(stack, "mv data \"$(mktemp -d lost.XXXX)\" && mv backup data");
-        stack.kafkaProcess().start();
-    }
-
-    private static void inBrokerFolder(LocalStack stack, String command) throws Exception {
-        Shell.run(
-                "cd \"$BROKER\" && " + command,
-                Map.of("BROKER", stack.workFolder().resolve("kafka").toString()));
     }
 
     private static void create(KafkaIncident incident, NewTopic topic) throws Exception {

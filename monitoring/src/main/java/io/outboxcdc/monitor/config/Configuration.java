@@ -16,6 +16,7 @@ import java.util.Set;
 /**
  * What the monitor is to do.
  *
+ * @param audits the delay between audit rounds, for each database that is audited
  * @param secrets values that must never be shown
  */
 public record Configuration(
@@ -29,6 +30,7 @@ public record Configuration(
         Alerts alerts,
         Actions actions,
         List<UpkeepTarget> upkeeps,
+        Map<String, Duration> audits,
         Set<String> secrets) {
 
     /**

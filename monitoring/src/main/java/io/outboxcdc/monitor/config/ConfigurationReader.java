@@ -112,7 +112,22 @@ public final class ConfigurationReader {
                         entries.isOn(Option.ACTION_STOP),
                         entries.isOn(Option.ACTION_KEEP)),
                 databases.stream().flatMap(name -> upkeep(name).stream()).toList(),
+                audits(databases),
                 secrets());
+    }
+
+    private Map<String, Duration> audits(List<String> databases) {
+        Map<String, Duration> audits = new HashMap<>();
+        for (String name : databases) {
+            Duration interval = entries.duration(Option.AUDIT_INTERVAL, name);
+            if (interval.compareTo(SHORTEST_INTERVAL) < 0) {
+                entries.problem(Option.AUDIT_INTERVAL.key(name) + " must be at least 100ms");
+            }
+            if (entries.isOn(Option.AUDIT_ON, name)) {
+                audits.put(name, interval);
+            }
+        }
+        return audits;
     }
 
     private Optional<UpkeepTarget> upkeep(String name) {

@@ -41,6 +41,12 @@ enum Option {
             "",
             "Space-separated URLs of standbys that must synchronize the slots. They use the same user and"
                     + " password."),
+    AUDIT_ON(
+            "database.<database>.audit.enabled",
+            Kind.SWITCH,
+            "off",
+            "Compare new outbox rows with Kafka. Requires the slot's connector and the Kafka properties."),
+    AUDIT_INTERVAL("database.<database>.audit.interval", Kind.DURATION, "15s", "Delay between audit rounds."),
     UPKEEP_USER(
             "database.<database>.upkeep.user",
             Kind.TEXT,

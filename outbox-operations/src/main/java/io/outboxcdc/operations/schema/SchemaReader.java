@@ -82,9 +82,9 @@ public final class SchemaReader {
     /** The outbox scripts that suit this installation, in order. The relay must not get a slot, which nothing would read. */
     List<String> scripts(TableName table, boolean relay) throws SQLException {
         String numbers = "[1-6].";
-        if (hasHolds(table) && !hasRegistry(table)) {
-            // Strict order for the user's own outbox table.
-            numbers = "10|15|55";
+        if ((hasHolds(table) || hasAudit(table)) && !hasRegistry(table)) {
+            // Strict order or the audit for the user's own outbox table.
+            numbers = "10|15" + (hasHolds(table) ? "|55" : "") + (hasAudit(table) ? "|57" : "");
         } else if (relay) {
             numbers = has(table.related("upkeep"), "only_row") ? "[126].|55" : "1.|20|55|6.";
         }
@@ -152,6 +152,10 @@ public final class SchemaReader {
 
     private boolean hasRegistry(TableName table) throws SQLException {
         return has(table.related("slot"), "registered_lsn");
+    }
+
+    private boolean hasAudit(TableName table) throws SQLException {
+        return has(table.related("audit_state"), "routed_xid");
     }
 
     private boolean hasHolds(TableName table) throws SQLException {

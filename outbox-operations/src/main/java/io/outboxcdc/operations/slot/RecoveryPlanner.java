@@ -1,6 +1,8 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.internal.read.AuditReading;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.OperationException;
@@ -66,7 +68,7 @@ public record RecoveryPlanner(
         List<String> blockers = new ArrayList<>(SlotPreconditions.beforeRecovery(target.slot(), found));
         boolean looksHealthy =
                 blockers.isEmpty() && RecoveryPlan.of(facts, options).action() == RecoveryPlan.Action.NONE;
-        if (mustReplay || (looksHealthy && !options.unattended() && kafkaLacksEvents())) {
+        if (mustReplay || (looksHealthy && !options.unattended() && (auditFoundLoss() || kafkaLacksEvents()))) {
             facts = facts.withReplayPending();
         }
         if (blockers.isEmpty() && isUndecodable(found, facts)) {
@@ -133,6 +135,15 @@ public record RecoveryPlanner(
         routes.forEach((type, topics) -> topics.forEach(
                 topic -> byType.merge(type, byTopic.getOrDefault(topic, TopicCleanup.NONE), TopicCleanup::or)));
         return byType;
+    }
+
+    /** The audit can prove a loss that a later comparison would put down to expiry. It does not record the shard. */
+    private boolean auditFoundLoss() throws SQLException {
+        return !Shard.of(target.slot()).isPartial()
+                && AuditReading.read(connection, target.scope().tables().routed(connection), target.slot())
+                                .missing()
+                                .count()
+                        > 0;
     }
 
     private boolean kafkaLacksEvents() throws InterruptedException {

@@ -165,6 +165,12 @@ public enum AlertRule {
             above(Metric.RELAY_OLDEST_EVENT_SECONDS, 300),
             Hold.MINUTE,
             "Events have waited for the polling relay for five minutes"),
+    EVENTS_MISSING(PAGE, above(Metric.AUDIT_MISSING_EVENTS, 0), Hold.NONE, "Committed events are missing from Kafka"),
+    EVENTS_DUPLICATED(
+            WARNING,
+            above(Metric.AUDIT_DUPLICATED_EVENTS, 0),
+            Hold.NONE,
+            "Events were duplicated despite exactly-once delivery"),
     EVENTS_OWED(WARNING, is(Metric.OWES_EVENTS, 1), Hold.MINUTES_5, "Events may be missing and a replay is pending"),
     UPKEEP_FAILING(WARNING, is(Metric.UPKEEP_FAILING, 1), Hold.MINUTES_5, "Outbox maintenance is failing"),
     ARCHIVER_FAILING(

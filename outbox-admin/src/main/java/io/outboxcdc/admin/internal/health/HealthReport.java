@@ -2,6 +2,7 @@ package io.outboxcdc.admin.internal.health;
 
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.Backlog;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.GroupLag;
@@ -40,6 +41,7 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
             List<Stage> stages = new ArrayList<>(source(slot));
             stages.add(Stage.topics(slot.observation(), backlog.deadLetters()).withHeld(backlog.held()));
             stages.add(Stage.consumers(backlog.parked(), lags));
+            stages.add(AuditStage.of(slot.observation()));
             pipelines.put(key, stages);
         }
         for (Snapshot.DatabaseStatus database : snapshot.databases()) {
@@ -55,6 +57,10 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
                         .ifPresent(stages::add);
                 stages.add(Stage.consumers(
                         Objects.requireNonNull(backlogs.get(database.name())).parked(), List.of()));
+                database.reading()
+                        .value()
+                        .flatMap(ServerFacts::relay)
+                        .ifPresent(relay -> stages.add(AuditStage.notAudited(AuditFacts.RELAYED)));
                 pipelines.put(database.name(), stages);
             }
         }

@@ -5,7 +5,9 @@ import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.sample.Snapshot.ClusterStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Failover;
 import io.outboxcdc.admin.internal.state.Forecast;
 import io.outboxcdc.admin.internal.state.GroupLag;
@@ -22,6 +24,7 @@ import io.outboxcdc.admin.internal.state.SlotFacts.Decoding;
 import io.outboxcdc.admin.internal.state.SlotFacts.Walsender;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.model.Shard;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -139,6 +142,7 @@ public final class Measurements {
                         .orElse(true)));
         add(Metric.READER_MISSING, flag(sample.mismatch().readerMissing()));
         kafka(status);
+        audit(status, server.map(known -> known.audits().get(name)));
         Optional<OutboxFacts> outbox = server.map(known -> known.outboxes().get(name));
         add(Metric.OUTBOX_ROWS, outbox.map(OutboxFacts::estimatedRows).orElse(0L));
         add(Metric.OUTBOX_BYTES, outbox.map(OutboxFacts::bytes).orElse(0L));
@@ -151,6 +155,33 @@ public final class Measurements {
         add(
                 Metric.OUTBOX_PARTITIONS_AHEAD_RATIO,
                 outbox.map(found -> found.aheadRatio().orElse(INFINITE)).orElse(INFINITE));
+    }
+
+    /** Shards share one audit, which must not alert once for each. */
+    private void audit(SlotStatus status, Optional<AuditFacts> audit) {
+        add(
+                Metric.AUDIT_AGE_SECONDS,
+                audit.flatMap(AuditFacts::progress)
+                        .map(AuditFacts.Progress::ageSeconds)
+                        .orElse(INFINITE));
+        boolean follows = Shard.of(status.expected().slot())
+                .follows(snapshot.slots().stream()
+                        .map(SlotStatus::expected)
+                        .filter(other ->
+                                other.database().equals(status.expected().database()))
+                        .map(ExpectedSlot::slot));
+        Optional<AuditFacts> own = audit.filter(any -> !follows);
+        add(
+                Metric.AUDIT_MISSING_EVENTS,
+                own.map(found -> found.missing().count()).orElse(0L));
+        add(
+                Metric.AUDIT_DUPLICATED_EVENTS,
+                own.map(found -> found.duplicated().count()).orElse(0L));
+        add(
+                Metric.AUDIT_UNVERIFIED_EVENTS,
+                own.flatMap(AuditFacts::progress)
+                        .map(AuditFacts.Progress::unverified)
+                        .orElse(0L));
     }
 
     private void kafka(SlotStatus status) {

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.catalog.ServerSettings;
 import io.outboxcdc.admin.internal.read.Capabilities.Source;
+import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.OutboxFacts;
@@ -65,6 +66,7 @@ final class ServerReading {
         Wal wal = wal();
         List<OpenWriter> writers = writers();
         Map<String, PublicationFacts> publications = source.read(connection);
+        Map<String, AuditFacts> audits = audits(source);
         ServerSettings settings = new CatalogReader(connection).server();
         try (PreparedStatement query = connection.prepareStatement(ServerSql.server(capabilities));
                 ResultSet row = query.executeQuery()) {
@@ -91,6 +93,7 @@ final class ServerReading {
                     publications,
                     outboxes,
                     registered,
+                    audits,
                     relay);
         }
     }
@@ -103,6 +106,21 @@ final class ServerReading {
                     .ifPresent(found -> slots.put(expected.slot(), found));
         }
         return slots;
+    }
+
+    private Map<String, AuditFacts> audits(Publications source) throws SQLException {
+        Map<String, AuditFacts> audits = new HashMap<>();
+        for (ExpectedSlot slot : target.slots()) {
+            List<TableId> tables = source.tables(slot).stream()
+                    .map(table -> new TableId(table.schema(), table.table()))
+                    .toList();
+            audits.put(
+                    slot.slot(),
+                    source.isTableFree(slot)
+                            ? AuditFacts.notAudited(AuditFacts.TABLE_FREE)
+                            : AuditReading.read(connection, tables, slot.slot()));
+        }
+        return audits;
     }
 
     private Optional<Promotion> promotion(int timeline) throws SQLException {

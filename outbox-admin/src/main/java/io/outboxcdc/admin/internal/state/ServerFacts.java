@@ -42,6 +42,7 @@ public record ServerFacts(
         Map<String, PublicationFacts> publications,
         Map<String, OutboxFacts> outboxes,
         Map<String, SlotRegistration> registered,
+        Map<String, AuditFacts> audits,
         Optional<Reading<RelayFacts>> relay) {
 
     /** The WAL on disk. The sizes of its volume are empty if unknown. */
@@ -131,6 +132,7 @@ public record ServerFacts(
                 read,
                 outboxes,
                 registered,
+                audits,
                 relay);
     }
 

@@ -552,6 +552,7 @@ public final class SampleBuilder {
                 Map.of("outbox", publicationFacts()),
                 outboxes,
                 registered.map(registration -> Map.of("outbox", registration)).orElse(Map.of()),
+                Map.of(),
                 Optional.empty());
     }
 

@@ -1,0 +1,157 @@
+package io.outboxcdc.it.sql;
+
+import io.outboxcdc.admin.internal.health.Health;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.sql.SqlScripts;
+import org.junit.jupiter.api.Test;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+/** What the audit must notice. */
+class AuditLossIT extends AuditedDatabase {
+
+    @Test
+    void aMissingEventSuspendsRetentionUntilItArrivesOrIsAccepted() throws Exception {
+        start();
+        deliver(5);
+        List<String> lost = write("order", 2);
+
+        assertThat(missing()).hasSameElementsAs(lost);
+        assertThat(stage().health()).isEqualTo(Health.FAILING);
+        assertThat(stage().detail()).contains(lost);
+        assertThat(database.one("SELECT kept_because FROM outbox_delete_old()")).contains("audit");
+
+        kafka.publish(ORDERS, lost.subList(0, 1));
+        database.run("DELETE FROM outbox");
+        audit = newAudit(0);
+        assertThat(missing()).containsExactly(lost.get(1));
+
+        database.run(stage().detail().substring(stage().detail().indexOf("UPDATE")));
+        assertThat(missing()).isEmpty();
+        assertThat(stage().health()).isEqualTo(Health.HEALTHY);
+        assertThat(database.one("SELECT outbox_slots_behind(NULL)")).isEqualTo("null");
+    }
+
+    @Test
+    void verifiedRecordsAreMissedAfterARefilledTruncationAndAfterADeletion() throws Exception {
+        start();
+        kafka.topic("outbox.event.state").settings.put("cleanup.policy", "compact");
+        deliver(5);
+        settle();
+        List<String> lost = deliver(5);
+        assertThat(missing()).isEmpty();
+
+        kafka.topic(ORDERS).truncate(5);
+        deliver(20);
+        assertThat(missing()).hasSameElementsAs(lost);
+
+        database.run("UPDATE outbox_audit_event SET state = 'accepted'");
+        kafka.visible.remove(ORDERS);
+        assertThat(missing()).hasSize(25).doesNotContainAnyElementsOf(lost);
+    }
+
+    @Test
+    void aLongTransactionIsAwaitedWithItsSubtransactions() throws Exception {
+        start();
+        List<String> lost;
+        try (Connection writer = database.connect()) {
+            writer.setAutoCommit(false);
+            writer.setSavepoint();
+            lost = Sql.texts(writer, insert("order", 2, "now()"));
+            for (int n = 0; n < 3; n++) {
+                confirm("%");
+                round();
+            }
+            assertThat(facts().obstacle()).contains("transaction");
+            writer.commit();
+        }
+        round();
+        assertThat(facts().missing().count()).isZero();
+
+        assertThat(missing()).hasSameElementsAs(lost);
+    }
+
+    @Test
+    void aSweepFindsBackdatedRowsOfALargeTable() throws Exception {
+        start(SqlScripts.bundled(), 0);
+        deliver(3);
+        kafka.publish(ORDERS, database.query(insert("order", 4, "now() - interval '3 days'")));
+        List<String> backdated = database.query(insert("order", 1, "now() - interval '3 days'"));
+        List<String> future = database.query(insert("order", 1, "now() + interval '3 days'"));
+        assertThat(missing()).isEqualTo(future);
+        assertThat(database.one("SELECT count(*) FROM outbox_audit_mark WHERE complete"))
+                .isEqualTo("1");
+
+        database.run(
+                "UPDATE outbox_audit_mark SET taken_at = taken_at - interval '61 min', written_xid = DEFAULT WHERE complete");
+
+        assertThat(missing()).containsExactlyInAnyOrder(future.get(0), backdated.get(0));
+        assertThat(facts().progress().orElseThrow().verified()).isEqualTo(7);
+    }
+
+    @Test
+    void duplicatesWarnUnlessARecoveryOrTheDeliveryModeExplainsThem() throws Exception {
+        start();
+        List<String> twice = deliver(1);
+        kafka.publish(ORDERS, twice);
+        settle();
+        assertThat(stage().health()).isEqualTo(Health.DEGRADED);
+
+        kafka.publish(ORDERS, deliver(1));
+        database.run("UPDATE outbox_slot SET registered_at = now()");
+        settle();
+        connector.remove("exactly.once.support");
+        settle();
+        kafka.publish(ORDERS, deliver(1));
+        settle();
+
+        assertThat(facts().duplicated().ids()).isEqualTo(twice);
+    }
+
+    @Test
+    void aPartitionedOutboxWaitsForEveryShard() throws Exception {
+        assumeThat(Integer.parseInt(database.one("SHOW server_version_num"))).isGreaterThan(150_000);
+        connector.putAll(Map.of("slot.name", "outbox_1_of_2", "publication.name", "outbox_1_of_2"));
+        start(SqlScripts.bundled().with("outbox.shards", "2").with("outbox.partition_by", "day"), 0);
+        deliver(10);
+        List<String> lost = write("order", 10);
+        for (int n = 0; n < 3; n++) {
+            confirm("outbox_1%");
+            round();
+        }
+        assertThat(facts().obstacle()).contains("outbox_2_of_2");
+
+        assertThat(missing()).hasSameElementsAs(lost);
+        assertThat(stage().detail()).contains("--connector outbox-1-of-2", "--connector outbox-2-of-2");
+        assertThat(database.one("SELECT outbox_slots_behind(NULL)")).contains("audit");
+    }
+
+    @Test
+    void anOwnTableWithIntegerIdsIsComparedWithItsOwnTopics() throws Exception {
+        database.run(
+                "CREATE TABLE outbox (id serial PRIMARY KEY, aggregatetype text, aggregateid text, payload text)",
+                "CREATE PUBLICATION outbox FOR TABLE outbox",
+                "SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+        start(SqlScripts.bundled().only("10_roles.sql", "15_event_rules.sql", "57_audit.sql"), 0);
+        database.run("INSERT INTO outbox (aggregatetype, aggregateid) VALUES ('order', 'a'), ('order', 'b')");
+        kafka.publish(ORDERS, List.of("1"));
+        kafka.publish("outbox.event.unrelated", List.of("2"));
+        assertThatThrownBy(this::settle).isInstanceOf(SQLException.class);
+        assertThat(stage().health()).isEqualTo(Health.NOT_MONITORED);
+        assertThat(stage().detail()).contains("permission denied");
+
+        database.run("GRANT SELECT (id, aggregatetype, aggregateid, xmin) ON outbox TO outbox_monitor");
+        assertThat(missing()).containsExactly("2");
+
+        database.run("WITH moved AS (DELETE FROM outbox WHERE id = 2 RETURNING *) INSERT INTO outbox TABLE moved");
+        kafka.publish(ORDERS, List.of("2"));
+        assertThat(missing()).isEmpty();
+    }
+}

@@ -1,0 +1,80 @@
+package io.outboxcdc.monitor;
+
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.audit.Audit;
+import io.outboxcdc.operations.verify.KafkaTopicLog;
+import io.outboxcdc.service.PostgresUrl;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+/** Repeats the audit of one pipeline until its thread is interrupted. */
+record AuditLoop(DatabaseTarget database, List<ExpectedSlot> shards, List<ConnectTarget> clusters, Duration interval) {
+
+    private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.audit");
+    private static final Duration MAX_EXTENDED_PAUSE = Duration.ofMinutes(1);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+    void run() {
+        String name = shards.get(0).key();
+        PostgresUrl url = PostgresUrl.parse(database.jdbcUrl(), Map.of()).withDefault("user", database.user());
+        if (!database.password().isEmpty()) {
+            url = url.withDefault("password", database.password());
+        }
+        Audit audit = new Audit(new DatabaseAddress(url), shards.get(0).slot(), Audit.SMALL_TABLE_BYTES);
+        String reported = "";
+        try {
+            while (true) {
+                long started = System.nanoTime();
+                String failure = attempt(audit);
+                if (Thread.currentThread().isInterrupted()) {
+                    return;
+                }
+                if (failure.isEmpty() && !reported.isEmpty()) {
+                    LOG.info("The audit of {} has resumed.", name);
+                } else if (!failure.equals(reported)) {
+                    LOG.warn("Cannot audit {}: {}", name, failure);
+                }
+                reported = failure;
+                // Slow rounds, such as scans of a table without an index, must not keep the database busy.
+                long took = Duration.ofNanos(System.nanoTime() - started).toMillis();
+                Thread.sleep(Math.max(interval.toMillis(), Math.min(took, MAX_EXTENDED_PAUSE.toMillis())));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns why the round failed, or empty text. Shards share their routing, so any one's configuration serves. */
+    private String attempt(Audit audit) throws InterruptedException {
+        try {
+            for (ExpectedSlot.ConnectorRef connector :
+                    shards.stream().flatMap(slot -> slot.connector().stream()).toList()) {
+                ConnectTarget cluster = clusters.stream()
+                        .filter(each -> each.name().equals(connector.cluster()))
+                        .findFirst()
+                        .orElseThrow();
+                Optional<Pipeline> pipeline = new ConnectClient(
+                                cluster.url(), cluster.user(), cluster.password(), CONNECT_TIMEOUT)
+                        .config(connector.name())
+                        .map(Pipeline::of);
+                if (pipeline.isPresent() && !cluster.kafka().isEmpty()) {
+                    audit.round(pipeline.get(), () -> new KafkaTopicLog(cluster.kafka(), pipeline.get()));
+                    return "";
+                }
+            }
+            return "it needs a deployed connector, and kafka.bootstrap.servers for its Connect cluster";
+        } catch (SQLException | RuntimeException e) {
+            return Audit.describe(e);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.outboxcdc.monitor;
+
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.monitor.config.Configuration;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+/** Audits each pipeline on its own thread. The results reach the sampler through the database. */
+final class AuditSchedule implements AutoCloseable {
+
+    private final List<Thread> threads = new ArrayList<>();
+
+    AuditSchedule(Configuration configuration) {
+        for (DatabaseTarget database : configuration.databases()) {
+            Duration interval = configuration.audits().get(database.name());
+            if (interval == null) {
+                continue;
+            }
+            database.slots().stream()
+                    .collect(Collectors.groupingBy(slot -> Shard.of(slot.slot()).base()))
+                    .forEach((name, shards) -> {
+                        Thread thread = new Thread(
+                                new AuditLoop(database, shards, configuration.clusters(), interval)::run,
+                                "slot-monitor-audit-" + name);
+                        thread.setDaemon(true);
+                        threads.add(thread);
+                    });
+        }
+    }
+
+    void start() {
+        threads.forEach(Thread::start);
+    }
+
+    /** Does not wait: an unfinished round stores no checkpoint, and is repeated after the next start. */
+    @Override
+    public void close() {
+        threads.forEach(Thread::interrupt);
+    }
+}

@@ -1,0 +1,74 @@
+package io.outboxcdc.admin.internal.health;
+
+import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.admin.model.Shard;
+
+import java.time.temporal.ChronoUnit;
+import java.util.stream.Collectors;
+/** The audit's part of the verdict. What it could not verify is neither healthy nor a fault. */
+public final class AuditStage {
+
+    private static final String NAME = "Audit";
+    private static final int STALE_SECONDS = 300;
+
+    private AuditStage() {}
+
+    static Stage of(Observation sample) {
+        return sample.server()
+                .value()
+                .map(server -> server.audits().get(sample.expected().slot()))
+                .filter(audit -> !sample.isRelayed() || audit.missing().count() > 0)
+                .map(audit -> of(audit, sample.expected()))
+                .orElseGet(() -> notAudited(sample.isRelayed() ? AuditFacts.RELAYED : "the database cannot be read"));
+    }
+
+    public static Stage of(AuditFacts audit, ExpectedSlot slot) {
+        if (audit.missing().count() > 0) {
+            return new Stage(NAME, Health.FAILING, missing(audit, slot));
+        }
+        if (audit.duplicated().count() > 0) {
+            return new Stage(NAME, Health.DEGRADED, duplicated(audit));
+        }
+        if (audit.progress().isEmpty()) {
+            return notAudited(audit.obstacle().isEmpty() ? "starting" : audit.obstacle());
+        }
+        AuditFacts.Progress progress = audit.progress().get();
+        String detail = Words.count(progress.verified(), "event") + " verified from "
+                + progress.since().truncatedTo(ChronoUnit.SECONDS)
+                + " until " + Words.duration(progress.ageSeconds()) + " ago"
+                + (progress.unverified() > 0 ? "; " + progress.unverified() + " not audited: " + progress.doubt() : "")
+                + (audit.obstacle().isEmpty() ? "" : "; " + audit.obstacle());
+        boolean advancing = progress.ageSeconds() < STALE_SECONDS
+                && (audit.obstacle().isEmpty() || audit.obstacle().startsWith(AuditFacts.WAITING));
+        return new Stage(
+                NAME,
+                advancing && progress.verified() > 0 && !progress.doubtful() ? Health.HEALTHY : Health.NOT_MONITORED,
+                detail);
+    }
+
+    /** Names the events, the repair, and how to accept their loss. */
+    public static String missing(AuditFacts audit, ExpectedSlot slot) {
+        Shard shard = Shard.of(slot.slot());
+        String connector = slot.connector().map(ExpectedSlot.ConnectorRef::name).orElse(shard.base());
+        String repair = shard.all().stream()
+                .map(each ->
+                        shard.isPartial() ? each.connector(Shard.of(connector).base()) : connector)
+                .map(name -> "outboxctl slot recover" + CommandHints.option("--connector", name))
+                .collect(Collectors.joining("; "));
+        return "Kafka lacks " + audit.missing().describe("event") + ". Run " + repair
+                + " to replay them, or accept the loss with: UPDATE " + audit.table()
+                + " SET state = 'accepted' WHERE pipeline = '" + shard.base() + "' AND state = 'missing';";
+    }
+
+    public static String duplicated(AuditFacts audit) {
+        return audit.duplicated().describe("duplicated event")
+                + " in the last hour, despite exactly-once delivery. Run outboxctl doctor.";
+    }
+
+    static Stage notAudited(String reason) {
+        return new Stage(NAME, Health.NOT_MONITORED, "not audited: " + reason);
+    }
+}

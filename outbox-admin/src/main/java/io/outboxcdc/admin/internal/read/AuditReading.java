@@ -1,0 +1,91 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.OffsetDateTime;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+/** Reads the tables of {@code 57_audit.sql}, so that {@code status} needs no connection to the monitor that audits. */
+public final class AuditReading {
+
+    public static final String NOT_INSTALLED =
+            "the tables of sql/57_audit.sql are missing, or this role cannot read them";
+
+    private static final String PROGRESS = """
+            SELECT (SELECT taken_at FROM %2$s WHERE pipeline = s.pipeline ORDER BY before_xid LIMIT 1),
+                extract(epoch FROM now() - taken_at), verified, unverified, doubt, doubted_at > now() - interval '1 hour'
+            FROM %1$s s JOIN %2$s m USING (pipeline) WHERE pipeline = ? AND m.xmin = written_xid ORDER BY before_xid DESC LIMIT 1""";
+
+    private static final String OBSTACLE = """
+            SELECT CASE WHEN checked_at < now() - interval '5 minutes' THEN 'no recent round; see the log of the monitor' ELSE obstacle END
+            FROM %s WHERE pipeline = ?""";
+
+    private AuditReading() {}
+
+    /** The outbox beside which a pipeline's audit is stored. */
+    public static Optional<TableId> home(Connection connection, List<TableId> outboxes) throws SQLException {
+        CatalogReader catalog = new CatalogReader(connection);
+        for (TableId outbox :
+                outboxes.stream().sorted(Comparator.comparing(TableId::sql)).toList()) {
+            TableId state = Sql.related(outbox, "audit_state");
+            if (Sql.exists(connection, state, "routed_xid")
+                    && catalog.isReadable(state)
+                    && catalog.isReadable(Sql.related(outbox, "audit_mark"))
+                    && catalog.isReadable(Sql.related(outbox, "audit_event"))) {
+                return Optional.of(outbox);
+            }
+        }
+        return Optional.empty();
+    }
+
+    public static AuditFacts read(Connection connection, List<TableId> outboxes, String slot) throws SQLException {
+        Optional<TableId> home = home(connection, outboxes);
+        if (home.isEmpty()) {
+            return AuditFacts.notAudited(NOT_INSTALLED);
+        }
+        String pipeline = Shard.of(slot).base();
+        String state = Sql.related(home.get(), "audit_state").sql();
+        String events = Sql.related(home.get(), "audit_event").sql();
+        // Before the findings, so that a checkpoint is never shown without those that were stored with it.
+        Optional<AuditFacts.Progress> progress = Sql.first(
+                connection,
+                PROGRESS.formatted(state, Sql.related(home.get(), "audit_mark").sql()),
+                row -> new AuditFacts.Progress(
+                        row.getObject(1, OffsetDateTime.class).toInstant(),
+                        Math.max(0, row.getDouble(2)),
+                        row.getLong(3),
+                        row.getLong(4),
+                        row.getString(5),
+                        row.getBoolean(6)),
+                pipeline);
+        return new AuditFacts(
+                progress,
+                Sql.texts(connection, OBSTACLE.formatted(state), pipeline).stream()
+                        .findFirst()
+                        .orElse("no monitor has started an audit (docs/how-to/audit-delivery.md)"),
+                events(connection, events, pipeline, "state = 'missing'"),
+                events(connection, events, pipeline, "state = 'duplicated' AND found_at > now() - interval '1 hour'"),
+                events);
+    }
+
+    private static AuditFacts.Events events(Connection connection, String table, String pipeline, String condition)
+            throws SQLException {
+        String first = " FROM " + table + " WHERE pipeline = ? AND " + condition + " ORDER BY found_at LIMIT ";
+        List<String> ids = Sql.texts(connection, "SELECT event_id" + first + 5, pipeline);
+        return ids.isEmpty()
+                ? AuditFacts.Events.NONE
+                : new AuditFacts.Events(
+                        Sql.number(
+                                connection,
+                                "SELECT count(*) FROM (SELECT" + first + AuditFacts.Events.MAX_COUNT + ") AS found",
+                                pipeline),
+                        ids);
+    }
+}

@@ -1,0 +1,48 @@
+package io.outboxcdc.admin.internal.state;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+/**
+ * What the delivery audit has stored for a pipeline.
+ *
+ * @param progress empty before the first checkpoint
+ * @param obstacle why the audit is not advancing, or empty text
+ * @param duplicated found in the last hour
+ * @param table the table that lists the events, as SQL
+ */
+public record AuditFacts(
+        Optional<Progress> progress, String obstacle, Events missing, Events duplicated, String table) {
+
+    /** Begins an obstacle that is part of normal operation. */
+    public static final String WAITING = "waiting for ";
+
+    public static final String TABLE_FREE = "logical messages have no rows to compare";
+    public static final String RELAYED = "the monitor does not know the polling relay's routing; run outboxctl verify";
+
+    /**
+     * The rows written from {@code since} up to the last checkpoint were compared with Kafka.
+     *
+     * @param ageSeconds of that checkpoint, by the database's clock
+     * @param doubt the latest reason for {@code unverified} events
+     * @param doubtful whether that applied in the last hour
+     */
+    public record Progress(
+            Instant since, double ageSeconds, long verified, long unverified, String doubt, boolean doubtful) {}
+
+    /** A count up to {@link #MAX_COUNT}, and the first few ids. */
+    public record Events(long count, List<String> ids) {
+        public static final int MAX_COUNT = 100_000;
+        public static final Events NONE = new Events(0, List.of());
+
+        public String describe(String noun) {
+            return (count >= MAX_COUNT ? "at least " : "") + Words.count(count, noun) + " ("
+                    + String.join(", ", ids).replaceAll("[\\p{Cc}\\p{Cf}]", "?")
+                    + (count > ids.size() ? ", ...)" : ")");
+        }
+    }
+
+    public static AuditFacts notAudited(String reason) {
+        return new AuditFacts(Optional.empty(), reason, Events.NONE, Events.NONE, "");
+    }
+}

@@ -1,0 +1,56 @@
+package io.outboxcdc.admin.internal.health;
+
+import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.internal.state.AuditFacts.Events;
+import io.outboxcdc.admin.internal.state.AuditFacts.Progress;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class AuditStageTest {
+
+    private static final ExpectedSlot SLOT = new ExpectedSlot(
+            "shop",
+            "billing_outbox",
+            "outbox",
+            "billing.outbox",
+            Optional.of(new ExpectedSlot.ConnectorRef("main", "billing events")),
+            false);
+
+    @ParameterizedTest
+    @CsvSource({
+        "20, 5, false, '', HEALTHY",
+        "20, 5, false, waiting for slot outbox, HEALTHY",
+        "900, 5, false, waiting for slot outbox, NOT_MONITORED",
+        "20, 5, false, cannot read Kafka, NOT_MONITORED",
+        "20, 5, true, '', NOT_MONITORED",
+        "20, 0, false, '', NOT_MONITORED"
+    })
+    void onlyRecentProofIsHealthy(double age, long verified, boolean doubtful, String obstacle, Health health) {
+        Progress progress = new Progress(Instant.EPOCH, age, verified, 0, "", doubtful);
+
+        assertThat(AuditStage.of(new AuditFacts(Optional.of(progress), obstacle, Events.NONE, Events.NONE, ""), SLOT)
+                        .health())
+                .isEqualTo(health);
+    }
+
+    @Test
+    void aLossOutlastsTheAuditAndNamesItsOwnPipeline() {
+        Events missing = new Events(7, List.of("a\u001b[2J", "b"));
+
+        Stage stage = AuditStage.of(
+                new AuditFacts(Optional.empty(), "stopped", missing, Events.NONE, "billing.outbox_audit_event"), SLOT);
+
+        assertThat(stage.health()).isEqualTo(Health.FAILING);
+        assertThat(CommandHints.of(SLOT).complete(stage.detail()))
+                .containsOnlyOnce("--connector 'billing events'")
+                .contains("a?[2J, b", "UPDATE billing.outbox_audit_event", "pipeline = 'billing_outbox'");
+    }
+}

@@ -1,0 +1,148 @@
+package io.outboxcdc.operations.audit;
+
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.kafka.TopicScanner.Range;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.verify.TopicLog;
+import io.outboxcdc.operations.verify.VerifyOptions;
+import io.outboxcdc.operations.verify.WindowComparison;
+import org.apache.kafka.common.KafkaException;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.function.Supplier;
+/**
+ * Audits one pipeline with all its shards. Each round compares the window that ends at the previous round's mark, once the slots have
+ * confirmed it, and then takes the next mark. Several monitors may audit one pipeline. Not thread-safe.
+ */
+public final class Audit {
+
+    /** Tables up to this size are swept in every round. */
+    public static final long SMALL_TABLE_BYTES = 32L << 20;
+
+    private static final Map<String, String> SESSION = Map.of(
+            "ApplicationName",
+            "slot-monitor-audit",
+            "socketTimeout",
+            "1800",
+            "tcpKeepAlive",
+            "true",
+            "prepareThreshold",
+            "0");
+
+    /** A mark is valid only while the checkpoints from before it are unchanged. */
+    private record Pending(List<Checkpoint> history, Mark mark, boolean afterLoss) {}
+
+    private final DatabaseAddress database;
+    private final String name;
+    private final long smallTableBytes;
+    private Optional<Pending> pending = Optional.empty();
+
+    public Audit(DatabaseAddress database, String slot, long smallTableBytes) {
+        this.database = database;
+        this.name = Shard.of(slot).base();
+        this.smallTableBytes = smallTableBytes;
+    }
+
+    /** Runs one round. A failure is recorded for {@code status} where possible, and then thrown. */
+    public void round(Pipeline pipeline, Supplier<TopicLog> kafka) throws SQLException, InterruptedException {
+        try (Connection connection = database.connect(SESSION)) {
+            AuditScope scope = AuditScope.read(connection, pipeline);
+            AuditStore store = new AuditStore(connection, scope.home(connection), name);
+            try (TopicLog log = kafka.get()) {
+                scope.requireAuditable(connection);
+                store.setObstacle(advance(store, scope, log));
+            } catch (SQLException | RuntimeException e) {
+                if (!connection.isClosed()) {
+                    store.abort();
+                    store.setObstacle(describe(e));
+                }
+                throw e;
+            }
+        }
+    }
+
+    /** One line on a failed round. */
+    public static String describe(Exception failure) {
+        String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString())
+                .lines()
+                .findFirst()
+                .orElse("");
+        return failure instanceof KafkaException ? "cannot read Kafka: " + message : message;
+    }
+
+    /** Returns what the audit is waiting for, or empty text. */
+    private String advance(AuditStore store, AuditScope scope, TopicLog log) throws SQLException, InterruptedException {
+        Connection connection = store.connection();
+        EventTopics topics = EventTopics.of(scope.pipeline());
+        long routedSince = store.routedSince(scope.routing());
+        List<Checkpoint> history = store.history();
+        if (history.isEmpty()) {
+            if (topics.origin() == EventTopics.Origin.ROUTER
+                    && log.topics().stream().noneMatch(scope.pipeline()::writes)) {
+                throw new OperationException(
+                        "no topic of the connector is visible; check the monitor's brokers and ACLs");
+            }
+            store.begin(LogPositions.NONE.advance(log.ranges(), Map.of()));
+        } else if (fallBack(store, history, log, topics)) {
+            mark(store, true);
+            return "Kafka no longer has records that were verified; comparing again";
+        } else if (pending.isPresent()
+                && pending.get().history().equals(history)
+                && pending.get().mark().isOf(connection)) {
+            Pending due = new Pending(
+                    history,
+                    pending.get().mark().tryToClose(connection),
+                    pending.get().afterLoss());
+            pending = Optional.of(due);
+            Optional<String> obstacle = due.mark().obstacle(connection, name);
+            if (obstacle.isPresent()) {
+                return obstacle.get();
+            }
+            // A repaired row can keep its creation time, and may be all that makes a round read its topic.
+            boolean sweep = due.afterLoss()
+                    || scope.bytes(connection) <= smallTableBytes
+                    || (!WindowComparison.readsAllTopics(topics, scope.tables())
+                            && new AuditFindings(store, scope.ids()).hasMissing());
+            VerifyOptions options = VerifyOptions.of(
+                    database,
+                    OutboxTables.of(Optional.of(scope.pipeline())),
+                    Optional.empty(),
+                    List.of(name),
+                    new Properties(),
+                    topics,
+                    Duration.ZERO);
+            new WindowAudit(store, scope, options, log, Window.of(history, due.mark(), sweep), routedSince).run();
+        }
+        mark(store, false);
+        return "";
+    }
+
+    private void mark(AuditStore store, boolean afterLoss) throws SQLException {
+        List<Checkpoint> history = store.history();
+        Mark mark = store.write(() -> Mark.take(store.connection()));
+        pending = Optional.of(new Pending(history, mark.tryToClose(store.connection()), afterLoss));
+    }
+
+    /** Deletes the checkpoints whose records Kafka has lost, and returns whether there were any. The first one has no records. */
+    private static boolean fallBack(AuditStore store, List<Checkpoint> history, TopicLog log, EventTopics topics)
+            throws SQLException, InterruptedException {
+        List<Range> ranges = log.ranges();
+        int valid = history.size() - 1;
+        while (valid > 0 && !store.ends(history.get(valid)).holdIn(log, ranges, topics)) {
+            valid--;
+        }
+        long xid = history.get(valid).xid();
+        return valid < history.size() - 1 && store.write(() -> store.deleteAfter(xid)) > 0;
+    }
+}

@@ -1,0 +1,146 @@
+package io.outboxcdc.operations.audit;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.deadletter.DeadLetterJournal;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
+import io.outboxcdc.admin.internal.read.HoldTables;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.topic.EventId;
+import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.operations.verify.WindowComparison;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/** The missing and duplicated events. They are kept in the database, because a deleted topic can leave millions. */
+record AuditFindings(AuditStore store, List<TableId> outboxes) {
+
+    private static final int BATCH = 5_000;
+
+    /** Longer ids could exceed the size of an index entry. */
+    private static final int MAX_ID_LENGTH = 500;
+
+    boolean hasMissing() throws SQLException {
+        return Sql.isTrue(
+                store.connection(),
+                "EXISTS (SELECT FROM " + store.table("event") + " WHERE pipeline = ? AND state = 'missing')",
+                store.pipeline());
+    }
+
+    /** Only a record clears a finding. Deleting the event's row does not. */
+    void clear(List<ConsumerRecord<byte[], byte[]>> arrived) throws SQLException {
+        List<String> ids = arrived.stream()
+                .flatMap(record -> HeaderText.of(record.headers(), HeaderText.ID).stream())
+                .filter(id -> id.indexOf(0) < 0)
+                .map(AuditFindings::stored)
+                .toList();
+        store.write(() -> delete("missing", ids));
+    }
+
+    /** Call it within {@link AuditStore#write}. */
+    void add(WindowComparison comparison, boolean withDuplicates) {
+        List<String> missing = new ArrayList<>();
+        List<String> duplicated = new ArrayList<>();
+        comparison.report((finding, id, place) -> {
+            if (finding.kind() == Kind.LOST) {
+                missing.add(stored(id));
+            } else if (finding.kind() == Kind.DUPLICATED && withDuplicates) {
+                duplicated.add(stored(id));
+            }
+            if (missing.size() + duplicated.size() >= BATCH) {
+                flush("missing", missing);
+                flush("duplicated", duplicated);
+            }
+        });
+        flush("missing", missing);
+        flush("duplicated", duplicated);
+    }
+
+    /** Removes old duplicates, and the events that are now held or discarded. Call it within {@link AuditStore#write}. */
+    void prune() throws SQLException {
+        deleteWhere("state = 'duplicated' AND found_at < now() - interval '7 days'");
+        if (!hasMissing()) {
+            return;
+        }
+        HoldTables holds = HoldTables.of(store.connection(), outboxes::contains, false);
+        if (!holds.isEmpty()) {
+            deleteWhere("state = 'missing' AND event_id IN (SELECT event_id FROM "
+                    + holds.waiting(List.of(store.pipeline())) + " AS waiting WHERE reason IS NULL)");
+        }
+        for (TableId outbox : outboxes) {
+            DeadLetterJournal journal = DeadLetterJournal.of(store.connection(), outbox);
+            if (journal.exists()) {
+                deleteWhere("state = 'missing' AND event_id IN (SELECT event_id FROM "
+                        + journal.table().sql() + " WHERE state = 'discarded')");
+            }
+        }
+    }
+
+    /** Whether a recovery or redrive may have duplicated events on purpose. Their records carry no replay header. */
+    boolean wasRepairedSince(Instant time) throws SQLException {
+        for (TableId outbox : outboxes) {
+            if (hasEntry(DeadLetterJournal.beside(outbox, "_origin"), "moved_at", time)
+                    || hasEntry(Sql.related(outbox, "slot"), "registered_at", time)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasEntry(TableId table, String column, Instant since) throws SQLException {
+        return Sql.exists(store.connection(), table, column)
+                && (!new CatalogReader(store.connection()).isReadable(table)
+                        || Sql.isTrue(
+                                store.connection(),
+                                "EXISTS (SELECT FROM " + table.sql() + " WHERE " + column + " >= "
+                                        + Sql.timestamp(since) + ")"));
+    }
+
+    private void flush(String state, List<String> ids) {
+        try {
+            if (state.equals("missing")) {
+                delete("duplicated", ids);
+            }
+            Sql.execute(
+                    store.connection(),
+                    "INSERT INTO " + store.table("event")
+                            + " (pipeline, state, event_id) SELECT ?, ?, unnest(?::text[]) ON CONFLICT DO NOTHING",
+                    store.pipeline(),
+                    state,
+                    ids.toArray(String[]::new));
+            ids.clear();
+        } catch (SQLException e) {
+            throw new OperationException("cannot store the findings: " + SqlErrors.firstLine(e), e);
+        }
+    }
+
+    private long delete(String state, List<String> ids) throws SQLException {
+        return Sql.execute(
+                store.connection(),
+                "DELETE FROM " + store.table("event")
+                        + " WHERE pipeline = ? AND state = ? AND event_id = ANY (?::text[])",
+                store.pipeline(),
+                state,
+                ids.toArray(String[]::new));
+    }
+
+    private void deleteWhere(String condition) throws SQLException {
+        Sql.execute(
+                store.connection(),
+                "DELETE FROM " + store.table("event") + " WHERE pipeline = ? AND " + condition,
+                store.pipeline());
+    }
+
+    private static String stored(String id) {
+        return EventId.parse(id)
+                .map(UUID::toString)
+                .orElseGet(() -> id.substring(0, Math.min(id.length(), MAX_ID_LENGTH)));
+    }
+}

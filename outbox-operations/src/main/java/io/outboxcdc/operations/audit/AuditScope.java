@@ -1,0 +1,109 @@
+package io.outboxcdc.operations.audit;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.read.AuditReading;
+import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.OutboxTables;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Pattern;
+/** A connector's tables, and whether they can be audited. */
+record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
+
+    private static final Pattern ROUTING = Pattern.compile(
+            "(transforms|predicates)(\\..*)?|.*clude\\.list|skipped\\.operations|header\\.converter.*|exactly\\.once\\.support");
+
+    private static final String BYTES = """
+            SELECT coalesce(sum(pg_relation_size(relid)), pg_relation_size(?::regclass)) FROM pg_partition_tree(?::regclass)""";
+
+    static AuditScope read(Connection connection, Pipeline pipeline) throws SQLException {
+        if (pipeline.routers().isEmpty()) {
+            throw new OperationException("the connector has no outbox router");
+        }
+        List<MappedTable> tables = OutboxTables.of(Optional.of(pipeline)).selectedIfAny(connection);
+        if (tables.isEmpty()) {
+            throw new OperationException(AuditFacts.TABLE_FREE);
+        }
+        return new AuditScope(pipeline, tables);
+    }
+
+    List<TableId> ids() {
+        return tables.stream().map(MappedTable::id).toList();
+    }
+
+    /** The first outbox that has the audit's tables. */
+    TableId home(Connection connection) throws SQLException {
+        TableId home = AuditReading.home(connection, ids())
+                .orElseThrow(() -> new OperationException(AuditReading.NOT_INSTALLED));
+        for (String suffix : List.of("audit_state", "audit_mark", "audit_event")) {
+            TableId table = Sql.related(home, suffix);
+            if (pipeline.excludedBy(table).isEmpty()
+                    && Sql.isTrue(
+                            connection,
+                            "EXISTS (SELECT FROM pg_publication_tables WHERE schemaname = ? AND tablename = ? AND pubname = coalesce(?, pubname))",
+                            table.schema(),
+                            table.name(),
+                            pipeline.publication().orElse(null))) {
+                throw new OperationException("the connector would capture " + table + "; set its table.include.list");
+            }
+        }
+        return home;
+    }
+
+    void requireAuditable(Connection connection) throws SQLException {
+        if (tables.stream().filter(table -> !table.hasUuids()).count() > 1) {
+            throw new OperationException("several outbox tables can have the same event id");
+        }
+        for (String key : pipeline.settings().raw().keySet()) {
+            if (key.matches("transforms\\.[^.]+\\.route\\..*")
+                    && pipeline.settings().isReference(key)) {
+                throw new OperationException("a config provider supplies " + key);
+            }
+        }
+        for (MappedTable table : tables) {
+            if (new CatalogReader(connection).isOfRelay(table.id())) {
+                throw new OperationException(AuditFacts.RELAYED);
+            }
+        }
+    }
+
+    /** A digest of what decides whether, where and how often a row is published. */
+    UUID routing() {
+        Map<String, String> settings = new TreeMap<>(pipeline.settings().raw());
+        settings.keySet().removeIf(ROUTING.asMatchPredicate().negate());
+        return UUID.nameUUIDFromBytes((settings + " " + ids()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    long bytes(Connection connection) throws SQLException {
+        long bytes = 0;
+        for (TableId table : ids()) {
+            bytes += Sql.number(connection, BYTES, table.sql(), table.sql());
+        }
+        return bytes;
+    }
+
+    /** Whether the database sets the rows' creation times, at least by default. */
+    boolean hasServerTimes() {
+        return tables.stream()
+                .allMatch(table -> table.timeColumn()
+                        .filter(time -> MappedTable.hasTimeZone(time) && time.hasDefault())
+                        .isPresent());
+    }
+
+    /** Other ids may be reused by another pipeline that writes the same topic. */
+    boolean forbidsDuplicates() {
+        return pipeline.requiresExactlyOnce() && tables.stream().allMatch(MappedTable::hasUuids);
+    }
+}

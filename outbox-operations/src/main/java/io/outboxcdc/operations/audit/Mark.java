@@ -1,0 +1,72 @@
+package io.outboxcdc.operations.audit;
+
+import io.outboxcdc.admin.catalog.ShardReader;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.AuditFacts;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Optional;
+/**
+ * The end of the next window. Transactions with a higher id commit after the mark, so their records follow all that were read before it.
+ * Unlike a time, the id depends neither on writers nor on clocks.
+ *
+ * @param server identifies one run of one server, since a failover reuses transaction ids and WAL positions
+ * @param closedAt a WAL position after the commits of all earlier transactions; empty while one is open
+ */
+record Mark(long xid, Instant time, String server, Optional<String> closedAt) {
+
+    private static final String SERVER = "extract(epoch FROM pg_postmaster_start_time())::text";
+
+    /** Includes prepared transactions. A subtransaction has a higher id than its parent, so it needs no check of its own. */
+    private static final String CLOSE = """
+            SELECT pg_current_wal_insert_lsn()::text WHERE NOT EXISTS (
+                SELECT FROM pg_snapshot_xip(pg_current_snapshot()) AS running WHERE running::text::bigint < ?
+                AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE backend_xid = running::xid AND datname <> current_database()))""";
+
+    private static final String CONFIRMED =
+            "SELECT confirmed_flush_lsn >= ?::pg_lsn FROM pg_replication_slots WHERE slot_name = ? AND database = current_database()";
+
+    /** Call it in a new transaction, and commit that before {@link #tryToClose}. */
+    static Mark take(Connection connection) throws SQLException {
+        return Sql.list(
+                        connection,
+                        "SELECT pg_current_xact_id()::text::bigint, now(), " + SERVER,
+                        row -> new Mark(
+                                row.getLong(1),
+                                row.getObject(2, OffsetDateTime.class).toInstant(),
+                                row.getString(3),
+                                Optional.empty()))
+                .get(0);
+    }
+
+    boolean isOf(Connection connection) throws SQLException {
+        return server.equals(Sql.text(connection, "SELECT " + SERVER));
+    }
+
+    Mark tryToClose(Connection connection) throws SQLException {
+        return closedAt.isPresent()
+                ? this
+                : new Mark(
+                        xid,
+                        time,
+                        server,
+                        Sql.texts(connection, CLOSE, xid).stream().findFirst());
+    }
+
+    /** Why an earlier row may still be in flight. */
+    Optional<String> obstacle(Connection connection, String pipeline) throws SQLException {
+        if (closedAt.isEmpty()) {
+            return Optional.of(AuditFacts.WAITING + "an open write transaction");
+        }
+        for (String slot : new ShardReader(connection).slots(List.of(pipeline))) {
+            if (!Sql.isTrue(connection, CONFIRMED, closedAt.get(), slot)) {
+                return Optional.of(AuditFacts.WAITING + "slot " + slot);
+            }
+        }
+        return Optional.empty();
+    }
+}

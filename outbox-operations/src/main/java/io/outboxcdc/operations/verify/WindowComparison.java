@@ -1,0 +1,243 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.kafka.TopicScanner;
+import io.outboxcdc.admin.kafka.TopicScanner.Range;
+import io.outboxcdc.admin.model.Destination;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.client.ledger.Finding;
+import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.client.ledger.Position;
+import io.outboxcdc.client.ledger.Settlement;
+import io.outboxcdc.client.ledger.Tally;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.topic.HeaderText;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Applies {@link Comparison} to some rows that the slots have confirmed, and the records after some offsets. Order is not checked. */
+public final class WindowComparison implements AutoCloseable {
+
+    /**
+     * SQL conditions on a table.
+     *
+     * @param routed the rows to which the connector's current configuration applied
+     */
+    public record Rows(MappedTable table, String selected, String routed) {}
+
+    /**
+     * Where records are expected.
+     *
+     * @param start each partition's first offset to read
+     * @param recentStart the records of rows created after {@code recent} follow this offset, so earlier expiry does not excuse their absence
+     */
+    public record Search(ToLongFunction<Range> start, Instant recent, ToLongFunction<Range> recentStart) {
+        public static Search from(ToLongFunction<Range> start) {
+            return new Search(start, Instant.MAX, start);
+        }
+    }
+
+    /**
+     * The counts of a comparison.
+     *
+     * @param unverified rows without a record that may nevertheless have been delivered, filtered or held
+     * @param doubt the possible reasons for those
+     * @param oldest the earliest time of a compared row
+     */
+    public record Result(long verified, long missing, long duplicated, long unverified, String doubt, Instant oldest) {}
+
+    private static final Settlement CONFIRMED = new Settlement(OutboxColumns.UNPUBLISHED - 1, false);
+    private static final int FILTER_BITS = 1 << 23;
+    private static final int MAX_DOUBTS = 3;
+
+    private final VerifyOptions options;
+    private final TopicLog log;
+    private final Comparison comparison;
+    private final Set<String> destinations = new HashSet<>();
+
+    /** Hashes of the rows' ids, so that a long search for a few events sorts few records. */
+    private final BitSet wanted = new BitSet(FILTER_BITS);
+
+    private FindingSink sink = (finding, id, place) -> {};
+    private List<Range> ranges = List.of();
+    private long oldestMicros = Long.MAX_VALUE;
+
+    public WindowComparison(VerifyOptions options, TopicLog log) {
+        this.options = options;
+        this.log = log;
+        this.comparison = new Comparison(options, this::take, new Coverage(options, log.topics(), log::isHidden));
+    }
+
+    /** Otherwise only the topics of the compared rows are read, because other matching topics may be unrelated or reuse the ids. */
+    public static boolean readsAllTopics(EventTopics topics, List<MappedTable> tables) {
+        return topics.origin() == EventTopics.Origin.ROUTER && tables.stream().allMatch(MappedTable::hasUuids);
+    }
+
+    /** Call it once, in auto-commit mode. {@code observer} sees all records. */
+    public Result run(
+            Connection connection,
+            List<Rows> rows,
+            Search search,
+            TopicScanner.Batches<ConsumerRecord<byte[], byte[]>> observer)
+            throws SQLException, InterruptedException {
+        List<MappedTable> tables = rows.stream().map(Rows::table).toList();
+        comparison.readHeld(connection, tables);
+        ranges = log.ranges();
+        Set<TopicPartition> trimmed = trimmed(ranges, search.start());
+        Set<TopicPartition> recentlyTrimmed = trimmed(ranges, search.recentStart());
+        Pipeline pipeline = options.tables().pipeline();
+        WindowRetention ofOlder = new WindowRetention(pipeline, log, ranges, trimmed);
+        WindowRetention ofRecent =
+                recentlyTrimmed.equals(trimmed) ? ofOlder : new WindowRetention(pipeline, log, ranges, recentlyTrimmed);
+        connection.setAutoCommit(false);
+        Sql.execute(connection, "SET LOCAL row_security = off; SET LOCAL lock_timeout = '5s'; SET LOCAL jit = off");
+        for (Rows each : rows) {
+            readRows(connection, each, micros -> time(micros).isAfter(search.recent()) ? ofRecent : ofOlder);
+        }
+        connection.setAutoCommit(true);
+        readRecords(tables, search.start(), observer);
+
+        Tally tally = comparison.evaluate(CONFIRMED, lanes());
+        long missing = tally.count(Kind.LOST);
+        List<Range> after = missing > 0 ? log.ranges() : ranges;
+        if (!trimmed.containsAll(trimmed(after, search.start()))
+                || !recentlyTrimmed.containsAll(trimmed(after, search.recentStart()))) {
+            throw new CannotVerifyException("Kafka deleted old records during the comparison");
+        }
+        long unverified = tally.count(Kind.NOT_RETAINED) + tally.count(Kind.ON_THE_WAY);
+        List<String> doubts = new ArrayList<>();
+        if (tally.count(Kind.ON_THE_WAY) > 0) {
+            doubts.add(
+                    comparison.held() > 0
+                            ? "events were held after a dead letter"
+                            : "events were left to the polling relay");
+        }
+        if (tally.count(Kind.NOT_RETAINED) > 0) {
+            Stream.concat(comparison.coverage().doubts().stream(), Stream.concat(ofRecent.doubts(), ofOlder.doubts()))
+                    .distinct()
+                    .limit(MAX_DOUBTS)
+                    .forEach(doubts::add);
+        }
+        return new Result(
+                tally.committed() - missing - unverified,
+                missing,
+                tally.count(Kind.DUPLICATED),
+                unverified,
+                String.join(", ", doubts),
+                time(oldestMicros));
+    }
+
+    /** The partitions as {@link #run} found them. */
+    public List<Range> ranges() {
+        return ranges;
+    }
+
+    /** Streams the findings of {@link #run}. */
+    public void report(FindingSink receiver) {
+        sink = receiver;
+        comparison.evaluate(CONFIRMED, lanes());
+    }
+
+    @Override
+    public void close() {
+        comparison.close();
+    }
+
+    private void take(Finding finding, String id, Optional<FindingSink.Place> place) {
+        sink.take(finding, id, place);
+    }
+
+    private void readRows(Connection connection, Rows rows, LongFunction<WindowRetention> byTime) throws SQLException {
+        MappedTable table = rows.table();
+        Map<String, Set<String>> routes = new HashMap<>();
+        String query = new OutboxColumns(table, false, false)
+                .query(
+                        new OrderSource.None(),
+                        new RowSelection(rows.routed(), rows.selected(), Optional.empty(), List.of()));
+        Sql.forEach(connection, query, row -> {
+            Set<String> topics = routes.computeIfAbsent(
+                    Objects.requireNonNullElse(row.getString(2), ""),
+                    type -> options.tables()
+                            .pipeline()
+                            .chain()
+                            .events(table.router(), type)
+                            .map(Destination::topics)
+                            .orElse(Set.of()));
+            wanted.set(hash(HeaderText.unwrap(Objects.requireNonNullElse(row.getString(1), ""))));
+            oldestMicros = Math.min(oldestMicros, row.getLong(4));
+            WindowRetention retention = byTime.apply(row.getLong(4));
+            comparison.addRow(table, row, true, row.getBoolean(7) ? retention.of(topics) : retention.rerouted());
+        });
+        routes.values().forEach(destinations::addAll);
+    }
+
+    private void readRecords(
+            List<MappedTable> tables,
+            ToLongFunction<Range> start,
+            TopicScanner.Batches<ConsumerRecord<byte[], byte[]>> observer)
+            throws SQLException {
+        boolean uuids = tables.stream().allMatch(MappedTable::hasUuids);
+        boolean all = readsAllTopics(options.topics(), tables);
+        destinations.addAll(options.topics().deadLetters());
+        List<TopicPartition> lanes = lanes();
+        List<Range> unread = ranges.stream()
+                .filter(range -> all
+                        || Destination.matches(destinations, range.partition().topic()))
+                .map(range -> range.from(start.applyAsLong(range)))
+                .toList();
+        log.read(unread, batch -> {
+            if (batch.isEmpty()) {
+                return;
+            }
+            int lane = lanes.indexOf(
+                    new TopicPartition(batch.get(0).topic(), batch.get(0).partition()));
+            for (ConsumerRecord<byte[], byte[]> record : batch) {
+                if (wanted.get(
+                        hash(HeaderText.of(record.headers(), HeaderText.ID).orElse("")))) {
+                    comparison.addRecord(record, new Position(lane, record.offset()), false, uuids);
+                }
+            }
+            observer.accept(batch);
+        });
+    }
+
+    private List<TopicPartition> lanes() {
+        return ranges.stream().map(Range::partition).toList();
+    }
+
+    private static Set<TopicPartition> trimmed(List<Range> ranges, ToLongFunction<Range> start) {
+        return ranges.stream()
+                .filter(range -> range.start() > start.applyAsLong(range))
+                .map(Range::partition)
+                .collect(Collectors.toSet());
+    }
+
+    private static Instant time(long micros) {
+        return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+    }
+
+    /** UUIDs match in either case. */
+    private static int hash(String id) {
+        return Math.floorMod(id.toLowerCase(Locale.ROOT).hashCode(), FILTER_BITS);
+    }
+}

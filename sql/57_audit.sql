@@ -1,0 +1,74 @@
+-- 57  The state of the monitor's delivery audit, which compares outbox rows with Kafka records.
+-- PostgreSQL 14 to 18. May be applied again at any time. Needs only scripts 10 and 15, so it also suits your own outbox table.
+--
+--   outbox_audit_state  one row per audited pipeline
+--   outbox_audit_mark   checkpoints; deleting all of a pipeline restarts its audit from the present
+--   outbox_audit_event  events that are missing from Kafka, or duplicated there
+--
+-- A pipeline is named after its slot, without a shard's suffix. The outbox itself is not changed.
+--
+-- Settings: none.
+
+-- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
+DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
+DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
+
+DO $audit$
+BEGIN
+    IF to_regclass('public.outbox_audit_state') IS NOT NULL THEN
+        RETURN;
+    END IF;
+    CREATE TABLE public.outbox_audit_state (
+        pipeline   text        PRIMARY KEY,
+        checked_at timestamptz NOT NULL DEFAULT now(),
+        obstacle   text        NOT NULL DEFAULT '', -- why the last round stored no checkpoint
+        routing    uuid,                            -- a digest of the connector's transforms and filters
+        routed_xid bigint      DEFAULT 0,           -- they apply from this transaction; NULL just after a change
+        doubt      text        NOT NULL DEFAULT '', -- why events last could not be verified
+        doubted_at timestamptz
+    );
+
+    CREATE TABLE public.outbox_audit_mark (
+        pipeline    text,
+        before_xid  bigint,               -- rows of earlier transactions, back to the first checkpoint, were compared
+        taken_at    timestamptz NOT NULL, -- when that transaction id was assigned
+        complete    boolean     NOT NULL, -- false: backdated rows since the last complete checkpoint were not read
+        verified    bigint      NOT NULL, -- both counts are totals since the first checkpoint
+        unverified  bigint      NOT NULL,
+        starts      jsonb       NOT NULL, -- the records of later transactions are after these offsets
+        ends        jsonb       NOT NULL, -- the verified records are before these offsets
+        -- Differs from xmin after a logical restore, which renumbers all transactions.
+        written_xid xid         NOT NULL DEFAULT pg_current_xact_id()::xid,
+        PRIMARY KEY (pipeline, before_xid)
+    );
+
+    CREATE TABLE public.outbox_audit_event (
+        pipeline text,
+        event_id text,
+        state    text        NOT NULL CHECK (state IN ('missing', 'accepted', 'duplicated')),
+        found_at timestamptz NOT NULL DEFAULT now(),
+        PRIMARY KEY (pipeline, event_id)
+    );
+    CREATE INDEX ON public.outbox_audit_event (pipeline, state, found_at);
+
+    COMMENT ON TABLE public.outbox_audit_state IS 'The last round of the delivery audit.';
+    COMMENT ON TABLE public.outbox_audit_mark IS 'Checkpoints of the delivery audit.';
+    COMMENT ON TABLE public.outbox_audit_event IS
+        'Findings of the delivery audit. A missing event suspends retention until it arrives, or its state is set to accepted.';
+END
+$audit$;
+
+CALL public.outbox_adopt(ARRAY['public.outbox_audit_state', 'public.outbox_audit_mark', 'public.outbox_audit_event'], '{}');
+
+GRANT SELECT, INSERT, UPDATE ON public.outbox_audit_state TO outbox_monitor;
+GRANT SELECT, INSERT, DELETE ON public.outbox_audit_mark, public.outbox_audit_event TO outbox_monitor;
+
+-- Record the version last, so that an interrupted script does not count as applied.
+DO $$ BEGIN
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+            AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
+        CALL public.outbox_record_script('57_audit.sql', '0.4.0');
+    END IF;
+END $$;
+
+DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;
