@@ -119,6 +119,9 @@ record PipelineFiles(
                 database.%1$s.slots=%4$s
                 %5$s
 
+                # Compares new rows with Kafka: docs/how-to/audit-delivery.md
+                database.%1$s.audit.enabled=on
+
                 # The monitor deletes expired events if %2$sMAINTENANCE_PASSWORD is set.
                 # outboxctl schema apply --set-passwords creates the login, as does:
                 #   CREATE ROLE %8$s LOGIN IN ROLE %9$s;

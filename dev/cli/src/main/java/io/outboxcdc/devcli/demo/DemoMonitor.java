@@ -52,7 +52,7 @@ final class DemoMonitor implements AutoCloseable {
                     return;
                 }
             }
-            Optional<SlotMonitor> monitor = LocalMonitor.start(stack, port, err, err);
+            Optional<SlotMonitor> monitor = LocalMonitor.start(stack, port, false, err, err);
             try {
                 closing.await();
             } finally {

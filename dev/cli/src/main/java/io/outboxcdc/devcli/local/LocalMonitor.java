@@ -32,9 +32,10 @@ public final class LocalMonitor {
     private LocalMonitor() {}
 
     /** Starts the monitor and prints its URL. A failure is printed and does not affect the pipeline. Alerts go to {@code err}. */
-    public static Optional<SlotMonitor> start(LocalStack stack, int port, PrintWriter told, PrintWriter err) {
+    public static Optional<SlotMonitor> start(
+            LocalStack stack, int port, boolean audit, PrintWriter told, PrintWriter err) {
         try {
-            SlotMonitor monitor = start(stack, port, new TerminalReceiver(err));
+            SlotMonitor monitor = start(stack, port, audit, new TerminalReceiver(err));
             told.println("MONITOR_URL=" + monitor.url());
             told.flush();
             return Optional.of(monitor);
@@ -45,12 +46,13 @@ public final class LocalMonitor {
         }
     }
 
-    private static SlotMonitor start(LocalStack stack, int port, Receiver alerts) throws IOException {
+    private static SlotMonitor start(LocalStack stack, int port, boolean audit, Receiver alerts) throws IOException {
         Path folder = Files.createDirectories(stack.workFolder().resolve("monitor"));
         PostgresAddress login =
                 stack.postgresProcess().isPresent() ? loginOfItsOwn(stack.postgres()) : stack.postgres();
         Path file = folder.resolve("monitor.properties");
-        Files.writeString(file, settings(stack, port, login, folder));
+        Files.writeString(
+                file, settings(stack, port, login, folder) + (audit ? "database.local.audit.enabled=on\n" : ""));
         try {
             Configuration configuration =
                     ConfigurationReader.read(file, Map.of(PASSWORD, login.password()), AlertRule.names());

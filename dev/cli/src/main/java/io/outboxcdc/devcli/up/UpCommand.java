@@ -58,7 +58,9 @@ public final class UpCommand implements Callable<Integer> {
             Map<String, StackProcess> parts = parts(stack);
             parts.forEach((name, part) -> out.println(name + "=" + part.pid()));
             out.flush();
-            Optional<SlotMonitor> monitor = LocalMonitor.start(stack, arguments.monitorPort(), out, err);
+            // A given database outlives the local Kafka, whose records the next audit would miss.
+            boolean audit = stack.postgresProcess().isPresent();
+            Optional<SlotMonitor> monitor = LocalMonitor.start(stack, arguments.monitorPort(), audit, out, err);
             try {
                 err.println("The pipeline runs; logs are in " + stack.workFolder() + ". Press Ctrl-C to stop it.");
                 err.flush();
