@@ -27,7 +27,6 @@ class StatusIT {
     private static final Duration SOON = Duration.ofMinutes(2);
 
     @Test
-    @Tag("smoke")
     void healthyThenADeadLetterThenAPausedConnector(@TempDir Path folder) throws Exception {
         PlaywrightAssertions.setDefaultAssertionTimeout((double) SOON.toMillis());
         try (WatchedPipeline watched =

@@ -95,7 +95,8 @@ public final class Audit {
             }
             store.begin(LogPositions.NONE.advance(log.ranges(), Map.of()));
         } else if (fallBack(store, history, log, topics)) {
-            mark(store, true);
+            // The slots have already confirmed these rows, and the loss may have stopped the connector.
+pending = Optional.of(new Pending(history.stream().filter(store.history()::contains).toList(), Mark.of(connection, history.get(history.size() - 1)), true));
             return "Kafka no longer has records that were verified; comparing again";
         } else if (pending.isPresent()
                 && pending.get().history().equals(history)
@@ -105,7 +106,7 @@ public final class Audit {
                     pending.get().mark().tryToClose(connection),
                     pending.get().afterLoss());
             pending = Optional.of(due);
-            Optional<String> obstacle = due.mark().obstacle(connection, name);
+            Optional<String> obstacle = due.afterLoss() ? Optional.empty() : due.mark().obstacle(connection, name);
             if (obstacle.isPresent()) {
                 return obstacle.get();
             }
@@ -124,14 +125,14 @@ public final class Audit {
                     Duration.ZERO);
             new WindowAudit(store, scope, options, log, Window.of(history, due.mark(), sweep), routedSince).run();
         }
-        mark(store, false);
+        mark(store);
         return "";
     }
 
-    private void mark(AuditStore store, boolean afterLoss) throws SQLException {
+    private void mark(AuditStore store) throws SQLException {
         List<Checkpoint> history = store.history();
         Mark mark = store.write(() -> Mark.take(store.connection()));
-        pending = Optional.of(new Pending(history, mark.tryToClose(store.connection()), afterLoss));
+        pending = Optional.of(new Pending(history, mark.tryToClose(store.connection()), false));
     }
 
     /** Deletes the checkpoints whose records Kafka has lost, and returns whether there were any. The first one has no records. */
