@@ -50,10 +50,10 @@ class AuditLossIT extends AuditedDatabase {
 
         kafka.topic(ORDERS).truncate(5);
         deliver(20);
-// The slot does not advance, as if the loss had stopped the connector.
-round();
-round();
-assertThat(facts().missing().count()).isEqualTo(5);
+        // The slot does not advance, as if the loss had stopped the connector.
+        round();
+        round();
+        assertThat(facts().missing().count()).isEqualTo(5);
         assertThat(missing()).hasSameElementsAs(lost);
 
         database.run("UPDATE outbox_audit_event SET state = 'accepted'");

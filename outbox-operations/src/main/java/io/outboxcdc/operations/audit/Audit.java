@@ -96,7 +96,10 @@ public final class Audit {
             store.begin(LogPositions.NONE.advance(log.ranges(), Map.of()));
         } else if (fallBack(store, history, log, topics)) {
             // The slots have already confirmed these rows, and the loss may have stopped the connector.
-pending = Optional.of(new Pending(history.stream().filter(store.history()::contains).toList(), Mark.of(connection, history.get(history.size() - 1)), true));
+            pending = Optional.of(new Pending(
+                    history.stream().filter(store.history()::contains).toList(),
+                    Mark.of(connection, history.get(history.size() - 1)),
+                    true));
             return "Kafka no longer has records that were verified; comparing again";
         } else if (pending.isPresent()
                 && pending.get().history().equals(history)
@@ -106,7 +109,8 @@ pending = Optional.of(new Pending(history.stream().filter(store.history()::conta
                     pending.get().mark().tryToClose(connection),
                     pending.get().afterLoss());
             pending = Optional.of(due);
-            Optional<String> obstacle = due.afterLoss() ? Optional.empty() : due.mark().obstacle(connection, name);
+            Optional<String> obstacle =
+                    due.afterLoss() ? Optional.empty() : due.mark().obstacle(connection, name);
             if (obstacle.isPresent()) {
                 return obstacle.get();
             }

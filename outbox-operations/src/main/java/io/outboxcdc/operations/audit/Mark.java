@@ -43,10 +43,11 @@ record Mark(long xid, Instant time, String server, Optional<String> closedAt) {
                 .get(0);
     }
 
-/** The mark of a checkpoint, for comparing its rows again. */
-static Mark of(Connection connection, Checkpoint checkpoint) throws SQLException {
-return new Mark(checkpoint.xid(), checkpoint.time(), Sql.text(connection, "SELECT " + SERVER), Optional.empty());
-}
+    /** The mark of a checkpoint, for comparing its rows again. */
+    static Mark of(Connection connection, Checkpoint checkpoint) throws SQLException {
+        return new Mark(
+                checkpoint.xid(), checkpoint.time(), Sql.text(connection, "SELECT " + SERVER), Optional.empty());
+    }
 
     boolean isOf(Connection connection) throws SQLException {
         return server.equals(Sql.text(connection, "SELECT " + SERVER));
