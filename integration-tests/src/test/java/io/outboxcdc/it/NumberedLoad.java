@@ -77,7 +77,7 @@ final class NumberedLoad implements AutoCloseable {
                 Statement statement = connection.createStatement()) {
             while (!stopped) {
                 statement.execute(
-                        "INSERT INTO outbox (aggregate_type, aggregate_id, payload) SELECT '%s', %s + n, '%s' FROM generate_series(0, %s) n"
+                        "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) SELECT gen_random_uuid(), '%s', %s + n, '%s' FROM generate_series(0, %s) n"
                                 .formatted(type, writer * AGGREGATES, number++, AGGREGATES - 1));
                 transactions.incrementAndGet();
                 // Paces the load, which would otherwise starve the workers.

@@ -6,7 +6,6 @@ import io.outboxcdc.client.inbox.Inbox;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StartupProgress;
 import io.outboxcdc.stack.sql.OutboxSql;
-import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -173,13 +172,21 @@ class ReleaseUpgradeIT {
             outbox.execute("CREATE TABLE saved.%1$s AS TABLE public.%1$s".formatted(table));
         }
 
-        applySql(TestHome.path());
+        try (NumberedLoad load = new NumberedLoad(stack.postgres(), "load")) {
+            load.awaitProgress();
+            Outboxctl apply = Outboxctl.start(
+                    "schema", "apply", "--jdbc-url", stack.postgres().jdbcUrl());
+            assertThat(apply.awaitExit(SOON)).as(apply.everything()).isZero();
+            load.awaitProgress();
+            load.assertDelivered(topics);
+        }
 
+        // The running task advances its delivered position, and retention clears a position once the slot confirms it.
         assertThat(tables)
                 .allSatisfy(
                         table -> assertThat(outbox.text("""
                 SELECT count(*) FROM saved.%1$s s
-                WHERE NOT EXISTS (SELECT FROM public.%1$s p WHERE to_jsonb(p) @> to_jsonb(s))""".formatted(table))).isEqualTo("0"));
+                WHERE NOT EXISTS (SELECT FROM public.%1$s p WHERE to_jsonb(p) @> to_jsonb(s) - 'delivered_lsn' - 'delivered_at' - 'columns_lsn')""".formatted(table))).isEqualTo("0"));
         assertThat(outbox.text(SQL_OBJECTS).lines()).containsAll(releasedObjects);
         try (Connection connection = stack.postgres().connect()) {
             connection.setAutoCommit(false);
@@ -187,7 +194,10 @@ class ReleaseUpgradeIT {
                     .containsExactly("new");
         }
         assertEachEventArrivesOnce();
-        assertOneCheckOfKafkaReleasesEarlierRows();
+        // From 0.3.0 on, retention already knows which rows dead letters need.
+        if (release.compareTo(ReleasedBuild.V0_3_0) < 0) {
+            assertOneCheckOfKafkaReleasesEarlierRows();
+        }
     }
 
     @Test
@@ -290,10 +300,7 @@ class ReleaseUpgradeIT {
 
     private static Path installPlugin(Path home) throws Exception {
         Path plugins = Files.createDirectories(folder.resolve("plugins"));
-        FileUtils.cleanDirectory(plugins.toFile());
-        Shell.run(
-                "tar xzf \"$BUILD\"/smt-outbox-router/target/smt-outbox-router-0.1.0-SNAPSHOT-plugin.tar.gz -C \"$PLUGINS\"",
-                Map.of("BUILD", home.toString(), "PLUGINS", plugins.toString()));
+        ReleasedBuild.installPlugin(home, plugins);
         return plugins;
     }
 

@@ -40,6 +40,14 @@ enum ReleasedBuild {
         return home;
     }
 
+    /** Replaces the contents of a plugin path with the plugin of a built checkout, released or current. */
+    static void installPlugin(Path home, Path plugins) throws IOException, InterruptedException {
+        FileUtils.cleanDirectory(plugins.toFile());
+        Shell.run(
+                "tar xzf \"$BUILD\"/smt-outbox-router/target/smt-outbox-router-0.1.0-SNAPSHOT-plugin.tar.gz -C \"$PLUGINS\"",
+                Map.of("BUILD", home.toString(), "PLUGINS", plugins.toString()));
+    }
+
     private void build(Path home) throws IOException, InterruptedException {
         Map<String, String> variables = Map.of(
                 "COMMIT",

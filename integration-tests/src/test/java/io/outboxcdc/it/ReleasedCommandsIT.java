@@ -2,14 +2,17 @@ package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.sql.SqlScripts;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
@@ -21,19 +24,28 @@ import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The commands keep the JSON keys and exit codes of 0.2.0, and continue from what its commands stored. */
+/** The commands keep the JSON keys and exit codes of each release that has them, and continue from what its commands stored. */
 @Tag("ci")
 @RequiresProgram({"git", "tar", "mvn"})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@ParameterizedClass
+@EnumSource(value = ReleasedBuild.class, from = "V0_2_0")
 class ReleasedCommandsIT extends OperatedPipeline {
 
     private static Path release;
     private static UUID event;
     private static UUID letter;
 
-    @BeforeAll
-    static void installTheReleasedSql() throws Exception {
-        release = ReleasedBuild.V0_2_0.home();
+    @Parameter
+    ReleasedBuild build;
+
+    @BeforeParameterizedClassInvocation
+    static void installTheReleasedSql(ReleasedBuild build) throws Exception {
+        if (release != null) {
+            releaseStack();
+            startStack();
+        }
+        release = build.home();
         outbox.execute("SELECT pg_drop_replication_slot('outbox'); DROP PUBLICATION outbox; DROP SCHEMA public CASCADE;"
                 + " CREATE SCHEMA public; GRANT USAGE ON SCHEMA public TO PUBLIC");
         apply(SqlScripts.inFolder(release.resolve("sql")));

@@ -77,7 +77,7 @@ class SlotMonitorPageIT {
     }
 
     @Test
-    @Tag("smoke")
+    @Tag("ci")
     void itShowsTheSlotItsCauseItsChartAndTheConnector() {
         try (BrowserContext context = browser.newContext()) {
             Page page = open(context);
