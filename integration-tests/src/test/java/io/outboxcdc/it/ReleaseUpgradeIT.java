@@ -181,12 +181,12 @@ class ReleaseUpgradeIT {
             load.assertDelivered(topics);
         }
 
-        // The running task advances its delivered position, and retention clears a position once the slot confirms it.
+        // The running task advances its delivered position, and retention refreshes its view of the catalog.
         assertThat(tables)
                 .allSatisfy(
                         table -> assertThat(outbox.text("""
                 SELECT count(*) FROM saved.%1$s s
-                WHERE NOT EXISTS (SELECT FROM public.%1$s p WHERE to_jsonb(p) @> to_jsonb(s) - 'delivered_lsn' - 'delivered_at' - 'columns_lsn')""".formatted(table))).isEqualTo("0"));
+                WHERE NOT EXISTS (SELECT FROM public.%1$s p WHERE to_jsonb(p) @> to_jsonb(s) - '{delivered_lsn, delivered_at, columns_lsn, column_versions}'::text[])""".formatted(table))).isEqualTo("0"));
         assertThat(outbox.text(SQL_OBJECTS).lines()).containsAll(releasedObjects);
         try (Connection connection = stack.postgres().connect()) {
             connection.setAutoCommit(false);

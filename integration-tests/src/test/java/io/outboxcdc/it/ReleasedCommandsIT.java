@@ -92,9 +92,10 @@ class ReleasedCommandsIT extends OperatedPipeline {
 
         assertThat(run(0, "deadletters list").output()).doesNotContain(letter.toString());
         assertThat(run(0, "deadletters list --include-resolved").output()).contains(letter.toString());
-        assertThat(JsonKeys.of(json(0, replay))).containsAll(JsonKeys.of(replayed));
+        assertSameContract(replay + " --output=json");
         UUID last = delivered(OutboxRow.of("order"));
         assertThat(topics.idsOf("outbox.event.order")).containsExactly(event, event, last);
+        assertThat(JsonKeys.of(json(0, replay + " --name=again"))).containsAll(JsonKeys.of(replayed));
     }
 
     @Test
