@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 /** On Kafka 4.4.0, which has KAFKA-20734: the warning appears, and its advice works under the shipped worker file. */
 @Tag("full")
 @RequiresProgram("mvn")

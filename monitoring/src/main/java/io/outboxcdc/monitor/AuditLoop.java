@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
 /** Repeats the audit of one pipeline until its thread is interrupted. */
 record AuditLoop(DatabaseTarget database, List<ExpectedSlot> shards, List<ConnectTarget> clusters, Duration interval) {
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+
 /** Audits each pipeline on its own thread. The results reach the sampler through the database. */
 final class AuditSchedule implements AutoCloseable {
 

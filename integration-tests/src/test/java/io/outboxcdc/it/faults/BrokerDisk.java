@@ -4,6 +4,7 @@ import io.outboxcdc.it.Shell;
 import io.outboxcdc.stack.LocalStack;
 
 import java.util.Map;
+
 /** Backs up and restores the data folder of a single broker. */
 final class BrokerDisk {
 

@@ -38,11 +38,11 @@ class ShardCutoverIT extends PipelineTrials {
             FaultStack.write(stack.stack().postgres(), trial, 5);
             prepare(2);
             SHARDS.forEach(this::start);
-            awaitLogged("outbox_2_of_2: SHARD_CUTOVER_PENDING");
+            awaitLogged("SHARD_CUTOVER_PENDING: Waiting to read slot outbox_2_of_2:");
             migrate("reshard_1_switch");
             FaultStack.write(stack.stack().postgres(), trial, 5);
             for (String shard : SHARDS) {
-                awaitLogged(shard + ": SHARD_CUTOVER_PENDING.* slot outbox ");
+                awaitLogged("SHARD_CUTOVER_PENDING: Waiting to read slot " + shard + ":.* slot outbox ");
             }
             assertThat(trial.outstanding()).isEqualTo(40);
 
@@ -79,7 +79,7 @@ class ShardCutoverIT extends PipelineTrials {
             connect().deleteOffsets("outbox");
             connect().resume("outbox");
 
-            awaitLogged("outbox: SHARD_CUTOVER_PENDING.* slot outbox_1_of_2 ");
+            awaitLogged("SHARD_CUTOVER_PENDING: Waiting to read slot outbox:.* slot outbox_1_of_2 ");
             assertThatThrownBy(() -> migrate("reshard_2_retire")).hasMessageContaining("outbox_1_of_2");
             SHARDS.forEach(connect()::resume);
             await().atMost(SOON)

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
 /** An audit of a real database. The test plays the connector and Kafka. */
 abstract class AuditedDatabase extends EachPostgresVersion {
 

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /** Topics of one partition each, which a test fills and damages at will. */
 final class MemoryTopics implements TopicLog {
 

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Supplier;
+
 /**
  * Audits one pipeline with all its shards. Each round compares the window that ends at the previous round's mark, once the slots have
  * confirmed it, and then takes the next mark. Several monitors may audit one pipeline. Not thread-safe.

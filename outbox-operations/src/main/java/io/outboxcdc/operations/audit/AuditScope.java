@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
+
 /** A connector's tables, and whether they can be audited. */
 record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
 

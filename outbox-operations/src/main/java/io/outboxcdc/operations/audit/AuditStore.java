@@ -10,6 +10,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.UUID;
+
 /** One pipeline's state and checkpoints. They are in the outbox's database, so a failover or restore takes them back together with the rows. */
 record AuditStore(Connection connection, TableId outbox, String pipeline) {
 

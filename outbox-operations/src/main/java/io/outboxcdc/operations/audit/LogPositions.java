@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+
 /**
  * A position in each partition, with the last record that was read before it. Kafka loses only the end of a log, so while that record is
  * in place, so are the earlier ones. Offsets and leader epochs cannot show this, because a restored broker reuses both.

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
+
 /**
  * The end of the next window. Transactions with a higher id commit after the mark, so their records follow all that were read before it.
  * Unlike a time, the id depends neither on writers nor on clocks.

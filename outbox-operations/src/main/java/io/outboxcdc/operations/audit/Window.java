@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+
 /**
  * The rows of the transactions between the last checkpoint and a mark. No index covers transaction ids, so an ordinary window also
  * requires a recent creation time. A sweep scans the table instead, and adds the backdated rows that such windows have skipped.

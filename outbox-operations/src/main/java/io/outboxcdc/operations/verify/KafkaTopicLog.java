@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+
 /** Reads Kafka's committed records. Use an instance briefly, because it does not forget deleted partitions. */
 public final class KafkaTopicLog implements TopicLog {
 

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+
 /** A pipeline's topics, as a {@link WindowComparison} reads them. */
 public interface TopicLog extends AutoCloseable {
 

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /** Whether the part of the topics that a {@link WindowComparison} reads would still hold a row's record. */
 final class WindowRetention {
 

@@ -8,6 +8,7 @@ import io.outboxcdc.admin.model.Shard;
 
 import java.time.temporal.ChronoUnit;
 import java.util.stream.Collectors;
+
 /** The audit's part of the verdict. What it could not verify is neither healthy nor a fault. */
 public final class AuditStage {
 

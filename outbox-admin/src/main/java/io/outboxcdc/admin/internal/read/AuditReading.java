@@ -12,6 +12,7 @@ import java.time.OffsetDateTime;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+
 /** Reads the tables of {@code 57_audit.sql}, so that {@code status} needs no connection to the monitor that audits. */
 public final class AuditReading {
 

@@ -3,6 +3,7 @@ package io.outboxcdc.admin.internal.state;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+
 /**
  * What the delivery audit has stored for a pipeline.
  *

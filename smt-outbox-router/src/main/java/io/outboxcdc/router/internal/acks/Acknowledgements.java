@@ -5,8 +5,11 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The highest offset that Kafka has acknowledged on each partition. Thread-safe. */
@@ -28,11 +31,16 @@ final class Acknowledgements {
     }
 
     private final Map<String, Topic> topics = new HashMap<>();
+    private final Set<String> unidentified = new HashSet<>();
     private final Map<String, Reuse> reuses = new HashMap<>();
 
     /** {@code sequence} counts sends from 1, because a retried batch can be acknowledged after a later one. */
     synchronized void add(long sequence, RecordMetadata record) {
         Partition known = partition(record.topic(), record.partition());
+        if (known.end == 0
+                && Objects.requireNonNull(topics.get(record.topic())).id.isEmpty()) {
+            unidentified.add(record.topic());
+        }
         if (record.offset() >= known.end) {
             known.end = record.offset() + 1;
             known.sequence = sequence;
@@ -56,8 +64,20 @@ final class Acknowledgements {
         });
     }
 
+    /** The topics that were first written since the last call. */
+    synchronized Set<String> takeUnidentified() {
+        if (unidentified.isEmpty()) {
+            return Set.of();
+        }
+        Set<String> taken = Set.copyOf(unidentified);
+        unidentified.clear();
+        return taken;
+    }
+
     synchronized void identify(String name, String id) {
-        Optional.ofNullable(topics.get(name)).ifPresent(topic -> topic.id = id);
+        Optional.ofNullable(topics.get(name))
+                .filter(topic -> topic.id.isEmpty())
+                .ifPresent(topic -> topic.id = id);
     }
 
     synchronized void checked(TopicPartition partition, long end, int epoch) {

@@ -104,6 +104,12 @@ public final class LossDetector {
     }
 
     public void throwIfLost() {
+        // Without its id, a topic that is recreated before the next check would look truncated.
+        Set<String> added = acknowledgements.takeUnidentified();
+        if (!added.isEmpty()) {
+            logs.topicIds(added, BRIEF_TIMEOUT)
+                    .forEach((name, id) -> id.ifPresent(found -> acknowledgements.identify(name, found)));
+        }
         Optional<String> found = loss();
         if (found.isPresent()) {
             throw failure.apply(found.get());
