@@ -2,7 +2,7 @@ package io.outboxcdc.router.internal.output;
 
 import java.util.List;
 
-/** Identifies events that an operator sent again. They arrive in runs, so their rejection says nothing about the configuration. */
+/** Identifies events that an operator redrove or replayed. They arrive in runs, so their rejection says nothing about the configuration. */
 public interface RejectionHistory {
     /** Whether the current batch consists of events that were held. */
     default boolean isReleasing() {
