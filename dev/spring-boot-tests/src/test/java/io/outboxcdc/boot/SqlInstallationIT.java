@@ -48,7 +48,7 @@ class SqlInstallationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"never,", "inbox,inbox inbox_message"})
+    @CsvSource({"never,", "inbox,inbox inbox_message inbox_offset"})
     void installsOnlyWhatIsAskedFor(String mode, String tables) {
         String url = Postgres.newDatabase();
 
