@@ -30,6 +30,11 @@ DECLARE
     column_list text;
     member record;
 BEGIN
+    IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('public.outbox_event_is_legal')
+            AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner') THEN
+        RAISE EXCEPTION 'table public.outbox belongs to a pipeline with another name'
+            USING ERRCODE = 'wrong_object_type', HINT = 'Use the copy of this script that outboxctl init writes for that --name.';
+    END IF;
     -- Maintenance must not see a new filter before the registry knows it.
     PERFORM pg_advisory_xact_lock(hashtextextended('outbox upkeep', 0));
     SELECT array_agg(oid) FILTER (WHERE note NOT LIKE 'resharding: %'), array_agg(oid) FILTER (WHERE note = 'resharding: prepared'),

@@ -46,6 +46,11 @@ DECLARE
     locked boolean;
     statement text;
 BEGIN
+    IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('public.outbox_event_is_legal')
+            AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner') THEN
+        RAISE EXCEPTION 'table public.outbox belongs to a pipeline with another name'
+            USING ERRCODE = 'wrong_object_type', HINT = 'Use the copy of this script that outboxctl init writes for that --name.';
+    END IF;
     IF accept_loss NOT IN ('on', 'off') THEN
         RAISE EXCEPTION 'setting outbox.accept_loss is "%"', accept_loss
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Use on or off.';

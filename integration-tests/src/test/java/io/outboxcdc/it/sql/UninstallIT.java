@@ -2,6 +2,7 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.sql.PipelineNames;
+import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Tag;
@@ -90,6 +91,20 @@ class UninstallIT extends EachPostgresVersion {
         database.install(OUTBOX.named(names));
         database.run("UPDATE \"Order Events_upkeep\" SET make_ahead = '10 days'");
         assertThat(database.query("SELECT \"Order Events_make_partitions\"()")).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"uninstall", "reshard_1_switch", "reshard_2_retire"})
+    void aScriptWithTheDefaultNamesLeavesANamedPipelineAlone(String script) throws Exception {
+        database.install(OUTBOX.named(PipelineNames.of("shop")));
+        List<String> before = database.query(CATALOG);
+
+        assertThatThrownBy(() -> database.install(SqlScripts.migrations().only("migrations/" + script + ".sql")))
+                .isInstanceOfSatisfying(
+                        SqlScriptException.class,
+                        refusal -> assertThat(refusal.sqlState()).contains("42809"));
+
+        assertThat(database.query(CATALOG)).isEqualTo(before);
     }
 
     @ParameterizedTest
