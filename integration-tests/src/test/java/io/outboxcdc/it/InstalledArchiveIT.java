@@ -108,6 +108,15 @@ class InstalledArchiveIT {
         assertThat(run.errors()).contains("http.prot", "http.port");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"slot-monitor", "polling-relay"})
+    void aServicePrintsItsVersion(String program) throws Exception {
+        Outboxctl run = Outboxctl.startScript(home.resolve("bin/" + program), Map.of(), "--version");
+
+        assertThat(run.awaitExit(TIMEOUT)).isZero();
+        assertThat(run.everything()).contains(program + " " + TestHome.projectVersion());
+    }
+
     @Test
     void aWrongJavaHomeIsNamed() throws Exception {
         Outboxctl run = Outboxctl.startScript(link("outboxctl"), Map.of("JAVA_HOME", folder.toString()), "--version");

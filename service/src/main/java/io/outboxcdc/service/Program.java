@@ -43,6 +43,10 @@ public final class Program {
             System.out.println(ProgramArguments.usage(program, endpoints));
             return;
         }
+        if (Stream.of(arguments).anyMatch(Set.of("--version", "-V")::contains)) {
+            System.out.println(program + " " + Program.class.getPackage().getImplementationVersion());
+            return;
+        }
         ProgramArguments parsed;
         try {
             parsed = ProgramArguments.parse(List.of(arguments), endpoints, System.getenv());
