@@ -41,7 +41,10 @@ final class SchemaStatusCommand implements Callable<Integer> {
             SchemaReport.print(plan, output);
             output.say(
                     switch (plan.state()) {
-                        case CURRENT -> "The schema is up to date.";
+                        case CURRENT ->
+                            plan.outbox().exists()
+                                    ? "The schema is up to date."
+                                    : "The inbox is up to date. To add an outbox, run schema apply --only outbox.";
                         case NEWER ->
                             "The schema is newer than this program, which has version " + SchemaVersion.BUNDLED + ".";
                         case NOT_INSTALLED, OUTDATED, INCOMPLETE ->

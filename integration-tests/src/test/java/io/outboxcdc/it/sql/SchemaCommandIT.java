@@ -13,6 +13,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -72,6 +73,38 @@ class SchemaCommandIT extends EachPostgresVersion {
         assertThat(SchemaRun.of(database, "apply").exits(0).at("/inbox/status")).isEqualTo("current");
 
         database.run("SET ROLE outbox_writer", Events.INSERT, "RESET ROLE");
+        assertThat(database.insertsInSlot()).isOne();
+    }
+
+    @Test
+    void thePrintedStatementsCompleteAnInstallationByAnOwnerWithoutPrivileges() throws Exception {
+        database.run(
+                "CREATE ROLE plain LOGIN",
+                "CREATE ROLE app",
+                "ALTER DATABASE " + database.one("SELECT quote_ident(current_database())") + " OWNER TO plain");
+        Map<String, String> environment = Map.of(
+                "JDBC_URL",
+                database.url("plain"),
+                "OUTBOX_DB_PASSWORD",
+                "secret1",
+                "OUTBOX_MONITOR_PASSWORD",
+                "secret2",
+                "OUTBOX_MAINTENANCE_PASSWORD",
+                "secret3");
+
+        for (String expected : List.of("CREATE ROLE outbox_owner", "\\password outbox_cdc")) {
+            String messages = SchemaRun.of(environment, new StringWriter(), "apply", "--set-passwords", "--writer=app")
+                    .exits(1)
+                    .messages();
+            assertThat(messages).contains(expected).doesNotContain("secret");
+            database.run(messages.lines()
+                    .filter(line -> line.matches("(CREATE|ALTER|GRANT) .*"))
+                    .toArray(String[]::new));
+        }
+
+        SchemaRun.of(database, "status").exits(0);
+        database.runAs("outbox_maintenance", "CALL outbox_maintain()");
+        database.run("SET ROLE app", Events.INSERT, "RESET ROLE");
         assertThat(database.insertsInSlot()).isOne();
     }
 

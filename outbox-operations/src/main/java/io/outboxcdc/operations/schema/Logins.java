@@ -17,6 +17,8 @@ import java.util.TreeMap;
 /** The steps after the scripts: passwords for the pipeline's logins, and write access for applications. */
 public final class Logins {
 
+    private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
     private final PipelineNames names;
     private final List<String> writers;
     private final Map<String, String> passwords = new TreeMap<>();
@@ -65,9 +67,38 @@ public final class Logins {
         return steps;
     }
 
+    /** Fails with the statements for an administrator, if the login may not manage these roles */
     public void apply(Connection connection) throws SQLException {
+        try {
+            grantAndSetPasswords(connection);
+        } catch (SQLException e) {
+            if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+                throw e;
+            }
+            throw new OperationException(
+                    "The schema is installed, but this login may not manage the pipeline's roles. "
+                            + "To finish, ask an administrator to run this in psql, with the passwords that you exported:\n"
+                            + String.join("\n", forAdministrator(connection)),
+                    e);
+        }
+    }
+
+    private List<String> forAdministrator(Connection connection) throws SQLException {
+        List<String> lines = new ArrayList<>();
+        writers.forEach(writer -> lines.add(grantWriter(writer) + ";"));
+        if (!passwords.isEmpty()) {
+            if (!exists(connection, names.role("maintenance"))) {
+                lines.add(createMaintenance() + ";");
+            }
+            lines.add(grantConnect(connection) + ";");
+            passwords.keySet().forEach(role -> lines.add("\\password " + role));
+        }
+        return lines;
+    }
+
+    private void grantAndSetPasswords(Connection connection) throws SQLException {
         for (String writer : writers) {
-            Sql.execute(connection, "GRANT " + names.role("writer") + " TO " + TableName.quote(writer));
+            Sql.execute(connection, grantWriter(writer));
         }
         if (!passwords.isEmpty()) {
             createMaintenanceLogin(connection);
@@ -83,13 +114,24 @@ public final class Logins {
     private void createMaintenanceLogin(Connection connection) throws SQLException {
         String role = names.role("maintenance");
         if (!exists(connection, role)) {
-            Sql.execute(connection, "CREATE ROLE " + role + " LOGIN IN ROLE " + names.role("owner"));
+            Sql.execute(connection, createMaintenance());
         }
         if (!Sql.isTrue(connection, "SELECT has_database_privilege(?, current_database(), 'CONNECT')", role)) {
-            Sql.execute(
-                    connection,
-                    "GRANT CONNECT ON DATABASE " + TableName.quote(connection.getCatalog()) + " TO " + role);
+            Sql.execute(connection, grantConnect(connection));
         }
+    }
+
+    private String grantWriter(String writer) {
+        return "GRANT " + names.role("writer") + " TO " + TableName.quote(writer);
+    }
+
+    private String createMaintenance() {
+        return "CREATE ROLE " + names.role("maintenance") + " LOGIN IN ROLE " + names.role("owner");
+    }
+
+    private String grantConnect(Connection connection) throws SQLException {
+        return "GRANT CONNECT ON DATABASE " + TableName.quote(connection.getCatalog()) + " TO "
+                + names.role("maintenance");
     }
 
     private static boolean exists(Connection connection, String role) throws SQLException {
