@@ -42,9 +42,9 @@ final class ConnectWorker {
     }
 
     /** Prepares the worker's process, which gets {@code database} in the {@code OUTBOX_DB_*} variables. */
-    ChildProcess process(WorkFolder workFolder, Guardian guardian, PostgresAddress database) {
+    ChildProcess process(WorkFolder workFolder, Guardian guardian, PostgresAddress database, String bootstrapServers) {
         Path properties = folder.resolve("worker.properties");
-        PropertiesFile.write(properties, settings());
+        PropertiesFile.write(properties, settings(bootstrapServers));
         List<String> command = new ArrayList<>(java.running(
                 "org.apache.kafka.connect.cli.ConnectDistributed",
                 ARCHIVE,
@@ -68,11 +68,11 @@ final class ConnectWorker {
         return new StackWorker(url(), rest, process);
     }
 
-    private Properties settings() {
+    private Properties settings(String bootstrapServers) {
         Properties settings = PropertiesFile.read(runtime.workerProperties());
         settings.putAll(Map.of(
                 "bootstrap.servers",
-                ports.bootstrapServers(),
+                bootstrapServers,
                 "listeners",
                 url().toString(),
                 "rest.advertised.host.name",

@@ -30,9 +30,16 @@ final class KafkaBroker {
     private final JvmProfile jvms;
     private final PartSettings overrides;
     private final String clusterId;
+    private final String workersAddress;
 
     private KafkaBroker(
-            int node, Path workFolder, Ports ports, JavaCommand java, StackOptions options, String clusterId) {
+            int node,
+            Path workFolder,
+            Ports ports,
+            JavaCommand java,
+            StackOptions options,
+            String clusterId,
+            DelayingProxy proxy) {
         this.node = node;
         this.folder = node == 1 ? folder(workFolder) : workFolder.resolve("kafka-" + node);
         this.ports = ports;
@@ -41,13 +48,15 @@ final class KafkaBroker {
         this.jvms = options.jvms();
         this.overrides = options.settings();
         this.clusterId = clusterId;
+        workersAddress = overrides.proxied() ? Ports.local(proxy.forward(proxiedPort())) : address();
     }
 
     /** All brokers of a stack. */
-    static List<KafkaBroker> all(Path workFolder, Ports ports, JavaCommand java, StackOptions options) {
+    static List<KafkaBroker> all(
+            Path workFolder, Ports ports, JavaCommand java, StackOptions options, DelayingProxy proxy) {
         String clusterId = Uuid.randomUuid().toString();
         return IntStream.rangeClosed(1, options.size().brokers())
-                .mapToObj(node -> new KafkaBroker(node, workFolder, ports, java, options, clusterId))
+                .mapToObj(node -> new KafkaBroker(node, workFolder, ports, java, options, clusterId, proxy))
                 .toList();
     }
 
@@ -112,8 +121,27 @@ final class KafkaBroker {
         settings.putAll(Map.of("broker.session.timeout.ms", "3000", "broker.heartbeat.interval.ms", "500"));
         // The default of 128 MiB would take half of the heap.
         settings.put("log.cleaner.dedupe.buffer.size", "8388608");
+        if (overrides.proxied()) {
+            Map.of(
+                            "listeners",
+                            "PROXIED://" + Ports.local(proxiedPort()),
+                            "advertised.listeners",
+                            "PROXIED://" + workersAddress,
+                            "listener.security.protocol.map",
+                            "PROXIED:PLAINTEXT")
+                    .forEach((name, entry) -> settings.put(name, settings.get(name) + "," + entry));
+        }
         settings.putAll(overrides.broker());
         return settings;
+    }
+
+    /** Where workers and relays connect. */
+    String workersAddress() {
+        return workersAddress;
+    }
+
+    private int proxiedPort() {
+        return ports.kafkaProxied().get(node - 1);
     }
 
     private String address() {

@@ -4,6 +4,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -31,6 +32,8 @@ public final class LocalStack implements AutoCloseable {
     private final Optional<PostgresServer> server;
     private final Optional<ChildProcess> postgresProcess;
     private final String bootstrapServers;
+    private final DelayingProxy proxy = new DelayingProxy();
+    private final String proxiedBootstrapServers;
     private final List<ChildProcess> brokers;
     private final List<StackWorker> workers;
     private final Thread shutdownHook = new Thread(this::shutDown, "outbox-stack-shutdown");
@@ -62,12 +65,16 @@ public final class LocalStack implements AutoCloseable {
                         postgres.host(), postgres.port(), postgres.database(), CDC_USER, Secrets.random());
 
         bootstrapServers = ports.bootstrapServers();
-        brokers = KafkaBroker.all(path, ports, java, options).stream()
+        List<KafkaBroker> nodes = KafkaBroker.all(path, ports, java, options, proxy);
+        proxiedBootstrapServers =
+                nodes.stream().map(KafkaBroker::workersAddress).collect(Collectors.joining(","));
+        brokers = nodes.stream()
                 .map(broker -> broker.process(workFolder, guardian))
                 .toList();
         workers = IntStream.rangeClosed(1, options.size().workers())
                 .mapToObj(number -> new ConnectWorker(number, path, runtime, ports, java, options))
-                .map(worker -> worker.running(worker.process(workFolder, guardian, connectorLogin)))
+                .map(worker -> worker.running(
+                        worker.process(workFolder, guardian, proxied(connectorLogin), proxiedBootstrapServers)))
                 .toList();
     }
 
@@ -146,6 +153,20 @@ public final class LocalStack implements AutoCloseable {
         return bootstrapServers;
     }
 
+    /** The proxy of {@link StackOptions#withProxy()}. It closes with the stack. */
+    public DelayingProxy proxy() {
+        return proxy;
+    }
+
+    /** The {@code bootstrap.servers} of the workers, which lead through the proxy if the stack uses it. */
+    public String proxiedBootstrapServers() {
+        return proxiedBootstrapServers;
+    }
+
+    private PostgresAddress proxied(PostgresAddress database) {
+        return options.settings().proxied() && server.isPresent() ? proxy.forward(database) : database;
+    }
+
     /** The URL of the first worker's REST API. */
     public URI connectUrl() {
         return firstWorker().url();
@@ -183,7 +204,8 @@ public final class LocalStack implements AutoCloseable {
 
     /** Starts a polling relay for an outbox that is prepared for it. The relay is killed when the stack closes. */
     public StackProcess startRelay(PostgresAddress database) {
-        ChildProcess relay = new ChildProcess(RelayPart.of(options, workFolder, database, bootstrapServers), guardian);
+        ChildProcess relay = new ChildProcess(
+                RelayPart.of(options, workFolder, proxied(database), proxiedBootstrapServers), guardian);
         relay.start();
         return relay;
     }
@@ -236,6 +258,7 @@ public final class LocalStack implements AutoCloseable {
         }
         postgresProcess.ifPresent(ChildProcess::stop);
         guardian.killRemaining();
+        proxy.close();
         startup.awaitEnd();
         SharedMemory.free(PostgresServer.dataFolder(workFolder.path()));
         workFolder.discard();

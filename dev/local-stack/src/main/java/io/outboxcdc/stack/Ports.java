@@ -18,7 +18,12 @@ import java.util.stream.IntStream;
  * The loopback ports of one stack. Free ports are chosen below the ephemeral ranges of Linux (from 32768) and macOS
  * (from 49152), so that no outgoing connection takes one before its component starts or while it restarts.
  */
-record Ports(int postgres, List<Integer> kafka, List<Integer> kafkaControllers, List<Integer> connect) {
+record Ports(
+        int postgres,
+        List<Integer> kafka,
+        List<Integer> kafkaControllers,
+        List<Integer> kafkaProxied,
+        List<Integer> connect) {
 
     private static final int LOWEST = 15_000;
     private static final int HIGHEST = 32_767;
@@ -47,6 +52,7 @@ record Ports(int postgres, List<Integer> kafka, List<Integer> kafkaControllers, 
         return new Ports(
                 postgres.orElseGet(() -> free(used)),
                 several(options.size().brokers(), options.kafkaPort(), used),
+                several(options.size().brokers(), OptionalInt.empty(), used),
                 several(options.size().brokers(), OptionalInt.empty(), used),
                 several(options.size().workers(), options.connectPort(), used));
     }

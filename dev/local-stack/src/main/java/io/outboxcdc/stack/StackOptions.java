@@ -80,18 +80,23 @@ public record StackOptions(
 
     /** A copy with these overrides for the worker's settings. */
     public StackOptions withWorkerSettings(Map<String, String> worker) {
-        return withSettings(new PartSettings(settings.broker(), settings.brokerClient(), worker));
+        return withSettings(new PartSettings(settings.broker(), settings.brokerClient(), worker, settings.proxied()));
     }
 
     /** A copy with these overrides for the broker's settings, and these client settings for its readiness check. */
     public StackOptions withBrokerSettings(Map<String, String> broker, Map<String, String> client) {
-        return withSettings(new PartSettings(broker, client, settings.worker()));
+        return withSettings(new PartSettings(broker, client, settings.worker(), settings.proxied()));
     }
 
     /** A copy with this many brokers and workers. Requested ports apply to the first broker and the first worker. */
     public StackOptions withSize(StackSize other) {
         return new StackOptions(
                 home, workFolder, postgresPort, kafkaPort, connectPort, givenPostgres, jvms, settings, other);
+    }
+
+    /** A copy whose workers and relays connect through {@link LocalStack#proxy()}. Brokers replicate directly. */
+    public StackOptions withProxy() {
+        return withSettings(new PartSettings(settings.broker(), settings.brokerClient(), settings.worker(), true));
     }
 
     private StackOptions withSettings(PartSettings overrides) {
