@@ -3,6 +3,7 @@ package io.outboxcdc.admin.deadletter;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -93,11 +94,11 @@ public record DeadLetterJournal(Connection connection, TableId table, boolean ex
                 row -> Map.entry(row.getString(1), row.getLong(2)));
     }
 
-    private <T> List<T> inRange(String sql, Range range, Sql.RowMapper<T> mapper) throws SQLException {
+    private <T> List<T> inRange(String sql, Range range, RowMapper<T> mapper) throws SQLException {
         return query(sql, mapper, range.topicId(), range.partition().partition(), range.start());
     }
 
-    private <T> List<T> query(String sql, Sql.RowMapper<T> mapper, Object... values) throws SQLException {
+    private <T> List<T> query(String sql, RowMapper<T> mapper, Object... values) throws SQLException {
         return exists ? Sql.list(connection, sql.formatted(table.sql()), mapper, values) : List.of();
     }
 }

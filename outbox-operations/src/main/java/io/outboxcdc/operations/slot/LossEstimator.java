@@ -5,6 +5,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -160,7 +161,7 @@ public final class LossEstimator {
                 .orElse(OffsetDateTime.MAX);
         Sql.execute(connection, "SET statement_timeout = '" + TIMEOUT + "'");
         try {
-            Sql.RowMapper<Loss.Count> count =
+            RowMapper<Loss.Count> count =
                     row -> new Loss.Count(row.getLong("events"), row.getLong("changes") >= MAX_CHANGES);
             return new Loss(
                     bytes,

@@ -9,6 +9,7 @@ import io.outboxcdc.admin.model.Router;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -158,7 +159,7 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
     /** The server resolves the name, so that the search path applies and a view or a single partition can be named. */
     private MappedTable read(Connection connection, String name) throws SQLException {
         CatalogReader catalog = new CatalogReader(connection);
-        Sql.RowMapper<MappedTable> table = row -> {
+        RowMapper<MappedTable> table = row -> {
             TableId id = new TableId(row.getString(2), row.getString(3));
             Map<String, CatalogTable.Column> columns = new LinkedHashMap<>();
             catalog.columns(row.getLong(1)).forEach(column -> columns.put(column.name(), column));

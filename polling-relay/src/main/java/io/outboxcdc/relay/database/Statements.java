@@ -1,12 +1,10 @@
 package io.outboxcdc.relay.database;
 
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Jdbc;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,20 +24,7 @@ public record Statements(Connection connection, TableName table) {
         String named = NAME.matcher(sql)
                 .replaceAll(name ->
                         Matcher.quoteReplacement((name.group(1) == null ? table : table.related(name.group(1))).sql()));
-        try (PreparedStatement statement = connection.prepareStatement(named)) {
-            for (int i = 0; i < parameters.length; i++) {
-                statement.setObject(i + 1, parameters[i]);
-            }
-            List<String> values = new ArrayList<>();
-            if (statement.execute()) {
-                try (ResultSet row = statement.getResultSet()) {
-                    while (row.next()) {
-                        values.add(row.getString(1));
-                    }
-                }
-            }
-            return values;
-        }
+        return Jdbc.list(connection, named, row -> row.getString(1), parameters);
     }
 
     public boolean exists(String query, Object... parameters) throws SQLException {

@@ -2,6 +2,8 @@ package io.outboxcdc.admin.internal.jdbc;
 
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -22,13 +24,8 @@ import java.util.stream.Collectors;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** JDBC calls, and quoting for statements that take no parameters. */
+/** The tools' additions to {@link Jdbc}: streamed and single-value queries, and quoting for statements that take no parameters. */
 public final class Sql {
-    /** Maps the current row. */
-    public interface RowMapper<T> {
-        T map(ResultSet row) throws SQLException;
-    }
-
     /** Consumes the current row. */
     public interface RowHandler {
         void accept(ResultSet row) throws SQLException;
@@ -79,11 +76,7 @@ public final class Sql {
 
     /** Runs a statement and returns the number of rows that it changed. */
     public static long execute(Connection connection, String sql, @Nullable Object... values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            bind(statement, values);
-            statement.execute();
-            return statement.getLargeUpdateCount();
-        }
+        return Jdbc.execute(connection, sql, values);
     }
 
     /** The first column of each row, without NULLs. */
@@ -134,7 +127,7 @@ public final class Sql {
     public static void forEach(Connection connection, String sql, RowHandler handler, @Nullable Object... values)
             throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(sql)) {
-            bind(query, values);
+            Jdbc.bind(query, values);
             if (query.getFetchSize() == 0) {
                 query.setFetchSize(5_000);
             }
@@ -143,12 +136,6 @@ public final class Sql {
                     handler.accept(row);
                 }
             }
-        }
-    }
-
-    private static void bind(PreparedStatement statement, @Nullable Object[] values) throws SQLException {
-        for (int i = 0; i < values.length; i++) {
-            statement.setObject(i + 1, values[i]);
         }
     }
 }

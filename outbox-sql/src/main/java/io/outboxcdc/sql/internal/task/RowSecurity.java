@@ -3,11 +3,8 @@ package io.outboxcdc.sql.internal.task;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -63,19 +60,14 @@ public record RowSecurity(String table, String role, boolean hidesRows) {
     public static List<RowSecurity> find(
             Connection connection, String schema, String outbox, String suffixes, @Nullable String roles)
             throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(FIND)) {
-            query.setString(1, schema);
-            query.setString(2, outbox);
-            query.setString(3, suffixes);
-            query.setString(4, roles);
-            List<RowSecurity> found = new ArrayList<>();
-            try (ResultSet row = query.executeQuery()) {
-                while (row.next()) {
-                    found.add(new RowSecurity(row.getString(1), row.getString(2), row.getBoolean(3)));
-                }
-            }
-            return found;
-        }
+        return Jdbc.list(
+                connection,
+                FIND,
+                row -> new RowSecurity(row.getString(1), row.getString(2), row.getBoolean(3)),
+                schema,
+                outbox,
+                suffixes,
+                roles);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.outboxcdc.sql.internal.task;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -46,12 +45,7 @@ public record SlotRow(
     public static Optional<SlotRow> read(Connection connection, String registry, Optional<String> log, String slot)
             throws SQLException {
         String moved = log.map(name -> MOVED_ON_PURPOSE.formatted(name)).orElse("false");
-        try (PreparedStatement query = connection.prepareStatement(READ.formatted(moved, registry))) {
-            query.setString(1, slot);
-            try (ResultSet row = query.executeQuery()) {
-                return row.next() ? Optional.of(of(row)) : Optional.empty();
-            }
-        }
+        return Jdbc.first(connection, READ.formatted(moved, registry), SlotRow::of, slot);
     }
 
     /** Whether the slot reached this position by being read, rather than by being advanced or recreated. */

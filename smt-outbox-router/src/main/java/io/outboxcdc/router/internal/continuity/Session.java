@@ -3,12 +3,11 @@ package io.outboxcdc.router.internal.continuity;
 import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.connection.PostgresConnection;
 import io.debezium.jdbc.JdbcConfiguration;
+import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -20,11 +19,6 @@ public record Session(Connection jdbc) implements AutoCloseable {
 
     /** Connection, resources and shutdown. */
     private static final Pattern OUTAGE = Pattern.compile("(08|53|57)...");
-
-    @FunctionalInterface
-    public interface RowReader<T> {
-        T read(ResultSet row) throws SQLException;
-    }
 
     public static Session plain(StreamSettings settings) throws SQLException {
         return open(settings.jdbc().edit());
@@ -45,29 +39,18 @@ public record Session(Connection jdbc) implements AutoCloseable {
         return new Session(new PostgresConnection(JdbcConfiguration.adapt(settings.build()), NAME).connection(false));
     }
 
-    public <T> List<T> list(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
-        try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
-            for (int i = 0; i < parameters.length; i++) {
-                statement.setObject(i + 1, parameters[i]);
-            }
-            List<T> values = new ArrayList<>();
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    values.add(reader.read(rows));
-                }
-            }
-            return values;
-        }
+    public <T> List<T> list(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
+        return Jdbc.list(jdbc, sql, mapper, parameters);
     }
 
-    public <T> T one(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
-        return list(sql, reader, parameters).get(0);
+    public <T> T one(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
+        return list(sql, mapper, parameters).get(0);
     }
 
     /** The first row, or nothing if the server refuses. Managed services refuse functions, each with its own SQLSTATE. */
-    public <T> Optional<T> ifAllowed(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
+    public <T> Optional<T> ifAllowed(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
         try {
-            return list(sql, reader, parameters).stream().findFirst();
+            return list(sql, mapper, parameters).stream().findFirst();
         } catch (SQLException e) {
             if (e.getSQLState() == null || OUTAGE.matcher(e.getSQLState()).matches()) {
                 throw e;

@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.hold;
 import io.outboxcdc.router.internal.continuity.Session;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
 import io.outboxcdc.router.internal.delivery.StreamErrors;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 import io.outboxcdc.sql.internal.task.RowSecurity;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.utils.Utils;
@@ -117,7 +118,7 @@ final class HoldSession implements AutoCloseable {
         }
     }
 
-    <T> List<T> list(String sql, Session.RowReader<T> reader, Object... parameters) throws SQLException {
+    <T> List<T> list(String sql, RowMapper<T> reader, Object... parameters) throws SQLException {
         // Debezium accepts only letters, digits and underscores in a slot's name.
         String named = PLACEHOLDER
                 .matcher(sql)
