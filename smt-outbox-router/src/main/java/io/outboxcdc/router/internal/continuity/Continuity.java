@@ -7,7 +7,7 @@ import io.outboxcdc.router.internal.continuity.Decision.Resume;
 import io.outboxcdc.router.internal.continuity.Decision.StartAt;
 import io.outboxcdc.router.internal.continuity.Decision.TrustSlot;
 import io.outboxcdc.router.internal.continuity.Decision.Wait;
-import io.outboxcdc.router.internal.continuity.ServerFacts.Slot;
+import io.outboxcdc.router.internal.continuity.ServerState.Slot;
 import io.outboxcdc.router.internal.offset.StoredPosition;
 import io.outboxcdc.router.internal.offset.StoredPosition.Kind;
 import io.outboxcdc.sql.internal.task.GapRule;
@@ -31,10 +31,10 @@ import java.util.Optional;
 record Continuity(
         String connector,
         Map<String, ?> stored,
-        ServerFacts server,
+        ServerState server,
         KafkaEvidence kafka,
         boolean slotMayLead,
-        Optional<SlotContents> contents) {
+        Optional<SlotOutline> contents) {
 
     Decision decide() throws SQLException {
         if (server.slot().filter(Slot::lost).isPresent()) {

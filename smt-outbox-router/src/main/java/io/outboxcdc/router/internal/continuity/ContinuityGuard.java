@@ -145,7 +145,7 @@ public final class ContinuityGuard {
     /** Suspends retention, and returns the failure for a gap that another check has found. */
     public static ConnectException gap(StreamSettings settings, String problem) throws SQLException {
         try (Session session = Session.plain(settings)) {
-            SlotRegistry registry = SlotRegistry.find(session, settings);
+            RegistryTables registry = RegistryTables.find(session, settings);
             return StartCheck.failure(
                     settings,
                     new Decision.Fail(TaskCode.OFFSET_GAP, problem),

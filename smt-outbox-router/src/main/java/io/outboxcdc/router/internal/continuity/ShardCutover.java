@@ -1,6 +1,6 @@
 package io.outboxcdc.router.internal.continuity;
 
-import io.outboxcdc.router.internal.continuity.ServerFacts.Slot;
+import io.outboxcdc.router.internal.continuity.ServerState.Slot;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
 
@@ -27,7 +27,7 @@ record ShardCutover(boolean prepared, List<FormerSlot> former) {
             FROM pg_publication, substring(obj_description(oid, 'pg_publication') FROM '^resharding: closed at ([0-9A-F]+/[0-9A-F]+)$') AS closed_at
             WHERE closed_at IS NOT NULL AND regexp_replace(pubname, '_[0-9]+_of_[0-9]+$', '') = ? ORDER BY 1""";
 
-    static ShardCutover read(Session session, String publication, SlotRegistry registry) throws SQLException {
+    static ShardCutover read(Session session, String publication, RegistryTables registry) throws SQLException {
         String own = String.join("", session.list(OWN, row -> row.getString(1), publication));
         if (own.startsWith("resharding: ")) {
             return new ShardCutover(own.equals("resharding: prepared"), List.of());

@@ -1,8 +1,8 @@
 package io.outboxcdc.router.internal.continuity;
 
-import io.outboxcdc.router.internal.continuity.SlotContents.Begin;
-import io.outboxcdc.router.internal.continuity.SlotContents.End;
-import io.outboxcdc.router.internal.continuity.SlotContents.Mark;
+import io.outboxcdc.router.internal.continuity.SlotOutline.Begin;
+import io.outboxcdc.router.internal.continuity.SlotOutline.End;
+import io.outboxcdc.router.internal.continuity.SlotOutline.Mark;
 import io.outboxcdc.router.internal.offset.StoredPosition;
 
 import java.sql.SQLException;
@@ -14,7 +14,7 @@ final class SkippedRange {
     /** A transaction takes its commit time before it writes the record, so times are only nearly in commit order. */
     private static final long COMMIT_SKEW_MICROS = 2_000_000;
 
-    private final SlotContents contents;
+    private final SlotOutline contents;
     private final StoredPosition offset;
     private long reached;
     private long firstCommit;
@@ -22,7 +22,7 @@ final class SkippedRange {
     private long latestCommit;
     private Optional<Mark> following = Optional.empty();
 
-    SkippedRange(SlotContents contents, StoredPosition offset, long from, long to) throws SQLException {
+    SkippedRange(SlotOutline contents, StoredPosition offset, long from, long to) throws SQLException {
         this.contents = contents;
         this.offset = offset;
         reached = from;

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
  * Reads a slot without confirming anything; the connection is good for nothing else afterwards. It speaks the copy protocol
  * because the driver's replication stream can confirm positions by itself.
  */
-final class SlotProbe implements SlotContents {
+final class SlotProbe implements SlotOutline {
 
     private static final long POSTGRES_EPOCH_MICROS = 946_684_800_000_000L;
     private static final int STATUS_UPDATE_BYTES = 34;

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 
 /** The facts of one start, and the decision about them. */
 record StartCheck(
-        Map<String, ?> stored, ServerFacts server, SlotRegistry registry, KafkaEvidence kafka, Decision decision) {
+        Map<String, ?> stored, ServerState server, RegistryTables registry, KafkaEvidence kafka, Decision decision) {
 
     /** Returns only if the task may read. */
     static StartCheck run(
@@ -29,8 +29,8 @@ record StartCheck(
         StartCheck check;
         boolean probed;
         try (Session session = Session.replication(settings)) {
-            SlotRegistry registry = SlotRegistry.find(session, settings);
-            ServerFacts server = new ServerReader(session).read(settings.slot(), registry);
+            RegistryTables registry = RegistryTables.find(session, settings);
+            ServerState server = new ServerReader(session).read(settings.slot(), registry);
             // After the slot: a predecessor stores an offset before it confirms it.
             Map<String, ?> stored = offset.get();
             KafkaEvidence kafka =
@@ -105,7 +105,7 @@ record StartCheck(
 
     /** Suspends retention, and returns the task's failure. */
     static ConnectException failure(
-            StreamSettings settings, Fail fail, SlotRegistry registry, Optional<SlotRow> registration)
+            StreamSettings settings, Fail fail, RegistryTables registry, Optional<SlotRow> registration)
             throws SQLException {
         // A wrong address must not suspend the retention of another cluster.
         if (registration.isPresent()

@@ -4,10 +4,10 @@ import io.outboxcdc.router.internal.continuity.Decision.Abandoned;
 import io.outboxcdc.router.internal.continuity.Decision.Fail;
 import io.outboxcdc.router.internal.continuity.Decision.Resume;
 import io.outboxcdc.router.internal.continuity.Decision.StartAt;
-import io.outboxcdc.router.internal.continuity.ServerFacts.Slot;
-import io.outboxcdc.router.internal.continuity.SlotContents.Begin;
-import io.outboxcdc.router.internal.continuity.SlotContents.End;
-import io.outboxcdc.router.internal.continuity.SlotContents.Mark;
+import io.outboxcdc.router.internal.continuity.ServerState.Slot;
+import io.outboxcdc.router.internal.continuity.SlotOutline.Begin;
+import io.outboxcdc.router.internal.continuity.SlotOutline.End;
+import io.outboxcdc.router.internal.continuity.SlotOutline.Mark;
 import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.SlotRow;
@@ -190,7 +190,7 @@ class ContinuityTest {
             marks.add(new Begin(100 * n - 10, n, n * SECOND + (n > sharedTransactions ? LATER : 0)));
             marks.add(new End(100 * n));
         }
-        ServerFacts server = new ServerFacts(
+        ServerState server = new ServerState(
                 system,
                 1L + forks.size(),
                 forks,

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** The {@code <outbox>_slot} tables of the captured outboxes. A team's own table has none, and older scripts lack some columns. */
-record SlotRegistry(List<Names> outboxes) {
+record RegistryTables(List<Names> outboxes) {
 
     /** Names are quoted and qualified. {@code log} is empty if the role cannot read it, and {@code writable} lists the columns that it may update. */
     record Names(String slots, Optional<String> log, String keepEvents, List<String> writable) {}
@@ -44,7 +44,7 @@ record SlotRegistry(List<Names> outboxes) {
     private static final String LOSS =
             "UPDATE %s SET receipt = receipt || ?::jsonb WHERE slot_name = ? AND registered_lsn = ?::pg_lsn RETURNING 1";
 
-    static SlotRegistry find(Session session, StreamSettings settings) throws SQLException {
+    static RegistryTables find(Session session, StreamSettings settings) throws SQLException {
         List<Optional<Names>> found = session.list(
                 FIND,
                 row -> row.getBoolean(6)
@@ -56,7 +56,7 @@ record SlotRegistry(List<Names> outboxes) {
                                 List.of((String[]) row.getArray(7).getArray())))
                         : Optional.empty(),
                 settings.publication());
-        return new SlotRegistry(found.stream().flatMap(Optional::stream).toList());
+        return new RegistryTables(found.stream().flatMap(Optional::stream).toList());
     }
 
     Optional<SlotRow> read(Session session, String slot) throws SQLException {

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** The outline of what a slot holds, in commit order. It is read on demand, because decoding can take long. */
 @FunctionalInterface
-interface SlotContents {
+interface SlotOutline {
 
     /** Empty once the slot is known to hold nothing more before the position. */
     Optional<Mark> next(long upTo) throws SQLException;
