@@ -4,6 +4,9 @@ import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.internal.task.ReplicationMessage;
+import io.outboxcdc.sql.internal.task.ReplicationMessage.LogicalMessage;
+import io.outboxcdc.sql.internal.task.ReplicationMessage.Relation;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyDual;
 
@@ -11,9 +14,7 @@ import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -22,16 +23,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Reads a slot without confirming anything, so the slot stays where it is. No connector can attach to it meanwhile.
- *
- * @see <a href="https://www.postgresql.org/docs/current/protocol-logicalrep-message-formats.html">Message formats</a>
  */
 final class SlotStream implements AutoCloseable {
     /** The server sends nothing while it decodes unrelated WAL. */
     private static final Duration SILENCE = Duration.ofMinutes(10);
-
-    private static final int WAL_DATA_HEADER_BYTES = 25;
-
-    record Relation(TableId table, List<String> columns) {}
 
     /** Receives committed changes in commit order. */
     interface Listener {
@@ -60,11 +55,7 @@ final class SlotStream implements AutoCloseable {
             throws SQLException {
         Connection replication = RecoverySession.openReplication(address, SILENCE);
         try {
-            String start =
-                    "START_REPLICATION SLOT %s LOGICAL 0/0 (proto_version '1', messages 'true', publication_names '%s')"
-                            .formatted(
-                                    TableId.quote(slot),
-                                    TableId.quote(publication).replace("'", "''"));
+            String start = ReplicationMessage.startCommand(TableId.quote(slot), TableId.quote(publication), true);
             return new SlotStream(
                     replication,
                     control,
@@ -86,20 +77,18 @@ final class SlotStream implements AutoCloseable {
         Lsn position = Lsn.parse(Sql.text(
                 control, "SELECT pg_logical_emit_message(true, ?, ?::text)::text", SlotDatabase.LOG_PREFIX, marker));
         while (true) {
-            ByteBuffer data = next();
-            switch (data.get()) {
-                case 'B' ->
-                    transaction =
-                            Integer.toUnsignedLong(skip(data, 2 * Long.BYTES).getInt());
-                case 'R' -> relations.put(data.getInt(), readRelation(data));
-                case 'I' -> readInsert(data, listener);
-                case 'U', 'D' -> listener.updatedOrDeleted(relation(data).table());
-                case 'M' -> {
-                    String prefix = string(skip(data, 1 + Long.BYTES));
-                    if (value(data).equals(UTF_8.encode(marker))) {
+            ReplicationMessage message = next();
+            switch (message.kind()) {
+                case BEGIN -> transaction = message.begin().id();
+                case RELATION -> relations.put(message.relationId(), message.relation());
+                case INSERT -> listener.inserted(table(message), message.insertedRow(relation(message)), transaction);
+                case UPDATE_OR_DELETE -> listener.updatedOrDeleted(table(message));
+                case LOGICAL_MESSAGE -> {
+                    LogicalMessage logical = message.logicalMessage();
+                    if (logical.content().equals(UTF_8.encode(marker))) {
                         return position;
                     }
-                    listener.message(prefix);
+                    listener.message(logical.prefix());
                 }
                 default -> {}
             }
@@ -116,63 +105,21 @@ final class SlotStream implements AutoCloseable {
         abort();
     }
 
-    private ByteBuffer next() throws SQLException {
-        while (true) {
-            byte[] message = copy.readFromCopy();
-            if (message == null) {
-                throw new SQLException("The server ended the replication stream.");
-            }
-            if (message[0] == 'w') {
-                return skip(ByteBuffer.wrap(message), WAL_DATA_HEADER_BYTES);
-            }
+    private ReplicationMessage next() throws SQLException {
+        byte[] message = copy.readFromCopy();
+        if (message == null) {
+            throw new SQLException("The server ended the replication stream.");
         }
+        return new ReplicationMessage(message);
     }
 
-    private static Relation readRelation(ByteBuffer data) {
-        TableId table = new TableId(string(data), string(data));
-        List<String> columns = new ArrayList<>();
-        for (int left = skip(data, 1).getShort(); left > 0; left--) {
-            columns.add(string(skip(data, 1)));
-            skip(data, 2 * Integer.BYTES);
-        }
-        return new Relation(table, columns);
+    private TableId table(ReplicationMessage change) {
+        Relation relation = relation(change);
+        return new TableId(relation.schema(), relation.table());
     }
 
-    private void readInsert(ByteBuffer data, Listener listener) throws SQLException {
-        Relation relation = relation(data);
-        skip(data, 1 + Short.BYTES);
-        Map<String, ByteBuffer> row = new HashMap<>();
-        for (String column : relation.columns()) {
-            if (data.get() == 't') {
-                row.put(column, value(data));
-            }
-        }
-        listener.inserted(relation.table(), row, transaction);
-    }
-
-    private Relation relation(ByteBuffer data) {
+    private Relation relation(ReplicationMessage change) {
         return Objects.requireNonNull(
-                relations.get(data.getInt()), "pgoutput describes a table before its first change");
-    }
-
-    private static ByteBuffer value(ByteBuffer data) {
-        int length = data.getInt();
-        ByteBuffer value = data.slice(data.position(), length);
-        skip(data, length);
-        return value;
-    }
-
-    private static String string(ByteBuffer data) {
-        int length = 0;
-        while (data.get(data.position() + length) != 0) {
-            length++;
-        }
-        String text = UTF_8.decode(data.slice(data.position(), length)).toString();
-        skip(data, length + 1);
-        return text;
-    }
-
-    private static ByteBuffer skip(ByteBuffer data, int bytes) {
-        return data.position(data.position() + bytes);
+                relations.get(change.relationId()), "pgoutput describes a table before its first change");
     }
 }

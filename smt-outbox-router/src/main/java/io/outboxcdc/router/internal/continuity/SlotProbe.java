@@ -1,10 +1,12 @@
 package io.outboxcdc.router.internal.continuity;
 
+import io.outboxcdc.sql.internal.task.ReplicationMessage;
+import io.outboxcdc.sql.internal.task.ReplicationMessage.Kind;
+import io.outboxcdc.sql.internal.task.ReplicationMessage.Transaction;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyDual;
 
-import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,7 +18,6 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class SlotProbe implements SlotOutline {
 
-    private static final long POSTGRES_EPOCH_MICROS = 946_684_800_000_000L;
     private static final int STATUS_UPDATE_BYTES = 34;
     private static final long PING_NANOS = Duration.ofMillis(500).toNanos();
     private static final long PAUSE_NANOS = Duration.ofMillis(2).toNanos();
@@ -43,28 +44,23 @@ final class SlotProbe implements SlotOutline {
     @Override
     public Optional<Mark> next(long upTo) throws SQLException {
         while (decoded < upTo) {
-            ByteBuffer message = read();
-            if (message.get() == 'k') {
-                decoded = message.getLong();
-                continue;
-            }
-            long position = message.getLong();
-            // The WAL's end and the server's clock.
-            message.position(message.position() + 2 * Long.BYTES);
-            byte type = message.get();
-            if (type == 'B') {
-                long commitStart = message.getLong();
-                long time = message.getLong() + POSTGRES_EPOCH_MICROS;
-                return Optional.of(new Begin(commitStart, Integer.toUnsignedLong(message.getInt()), time));
-            }
-            if (type == 'C' || (type == 'M' && message.get() == 0)) {
-                return Optional.of(new End(position));
+            ReplicationMessage message = read();
+            Kind kind = message.kind();
+            if (kind == Kind.KEEPALIVE) {
+                decoded = message.position();
+            } else if (kind == Kind.BEGIN) {
+                Transaction begun = message.begin();
+                return Optional.of(new Begin(begun.commitStart(), begun.id(), begun.commitMicros()));
+            } else if (kind == Kind.COMMIT
+                    || (kind == Kind.LOGICAL_MESSAGE
+                            && !message.logicalMessage().transactional())) {
+                return Optional.of(new End(message.position()));
             }
         }
         return Optional.empty();
     }
 
-    private ByteBuffer read() throws SQLException {
+    private ReplicationMessage read() throws SQLException {
         CopyDual copy = stream == null ? open() : stream;
         long since = System.nanoTime();
         while (copy.isActive()
@@ -75,7 +71,7 @@ final class SlotProbe implements SlotOutline {
             }
             byte[] message = copy.readFromCopy(false);
             if (message != null) {
-                return ByteBuffer.wrap(message);
+                return new ReplicationMessage(message);
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
@@ -103,11 +99,8 @@ final class SlotProbe implements SlotOutline {
         boolean hasMessages = session.jdbc().getMetaData().getDatabaseMajorVersion() >= 14;
         pingedNanos = System.nanoTime();
         stream = postgres.getCopyAPI()
-                .copyDual("START_REPLICATION SLOT %s LOGICAL 0/0 (proto_version '1', publication_names '%s'%s)"
-                        .formatted(
-                                postgres.escapeIdentifier(settings.slot()),
-                                settings.publication().replace("'", "''"),
-                                hasMessages ? ", messages 'true'" : ""));
+                .copyDual(ReplicationMessage.startCommand(
+                        postgres.escapeIdentifier(settings.slot()), settings.publication(), hasMessages));
         return stream;
     }
 }
