@@ -3,6 +3,7 @@ package io.outboxcdc.admin.catalog;
 import io.outboxcdc.admin.catalog.ShardPublication.Phase;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.internal.task.ShardNames;
 import org.postgresql.replication.LogSequenceNumber;
 
 import java.sql.Connection;
@@ -46,7 +47,7 @@ public record ShardReader(Connection connection) {
                         WHERE s.slot_name = r.slot_name AND application_name <> 'Outbox continuity check')
                     OR (SELECT bool_and(confirmed_flush_lsn > closed_at)
                         FROM pg_replication_slots s JOIN pg_publication p ON pubname = s.slot_name
-                        WHERE regexp_replace(pubname, '_[0-9]+_of_[0-9]+$', '') = base
+                        WHERE %s = base
                             AND coalesce(obj_description(p.oid, 'pg_publication'), '') !~ '^resharding: ')))
             FROM %s r, to_jsonb(r) j, (SELECT ?::pg_lsn, ?::boolean, ?::text) AS given (closed_at, confirmed, base) WHERE slot_name = ?
             """;
@@ -145,7 +146,7 @@ public record ShardReader(Connection connection) {
                 // The operator unregisters a lost slot after replaying its events.
                 return new Queries(connection)
                         .first(
-                                DELIVERED.formatted(registry.sql()),
+                                DELIVERED.formatted(ShardNames.baseSql("pubname"), registry.sql()),
                                 row -> row.getBoolean(1),
                                 closedAt,
                                 confirmed,

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.HeldCount;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.internal.task.ShardNames;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -39,7 +40,7 @@ public record HoldTables(List<TableId> outboxes) {
     /** A condition on {@code slot_name} for the relay and all shards of these slots. */
     public static String ofSlots(List<String> slots) {
         return slots.stream()
-                .map(slot -> "|" + Shard.of(slot).base() + "(_[0-9]+_of_[0-9]+)?")
+                .map(slot -> "|" + Shard.of(slot).base() + "(" + ShardNames.SUFFIX + ")?")
                 .collect(Collectors.collectingAndThen(
                         Collectors.joining("", "^(", ")$"), names -> "slot_name ~ " + Sql.literal(names)));
     }

@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.continuity;
 
 import io.outboxcdc.router.internal.continuity.ServerState.Slot;
+import io.outboxcdc.sql.internal.task.ShardNames;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
 
@@ -25,7 +26,7 @@ record ShardCutover(boolean prepared, List<FormerSlot> former) {
     private static final String CLOSED = """
             SELECT pubname, closed_at::pg_lsn - '0/0'
             FROM pg_publication, substring(obj_description(oid, 'pg_publication') FROM '^resharding: closed at ([0-9A-F]+/[0-9A-F]+)$') AS closed_at
-            WHERE closed_at IS NOT NULL AND regexp_replace(pubname, '_[0-9]+_of_[0-9]+$', '') = ? ORDER BY 1""";
+            WHERE closed_at IS NOT NULL AND %s = ? ORDER BY 1""".formatted(ShardNames.baseSql("pubname"));
 
     static ShardCutover read(Session session, String publication, RegistryTables registry) throws SQLException {
         String own = String.join("", session.list(OWN, row -> row.getString(1), publication));
@@ -46,7 +47,7 @@ record ShardCutover(boolean prepared, List<FormerSlot> former) {
                                     registry.read(session, name),
                                     server.isStreaming(name));
                         },
-                        publication.replaceFirst("_[0-9]+_of_[0-9]+$", "")));
+                        ShardNames.base(publication)));
     }
 
     /** Why the shard cannot read yet. {@code delivered} is how far it has read already. */

@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.hold;
 import io.outboxcdc.router.internal.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.continuity.Session;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
+import io.outboxcdc.sql.internal.task.ShardNames;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -24,15 +25,17 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
     private static final String FORMER = """
             SELECT slot_name, committed_step, EXISTS (SELECT FROM pg_replication_slots s WHERE s.slot_name = r.slot_name AND active)
             FROM {hold_reader} r
-            WHERE regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') = regexp_replace({slot}, '_[0-9]+_of_[0-9]+$', '')
-              AND substring(slot_name FROM '_of_([0-9]+)$') IS DISTINCT FROM substring({slot} FROM '_of_([0-9]+)$')
-              AND NOT EXISTS (SELECT FROM pg_publication WHERE pubname = {slot} AND obj_description(oid, 'pg_publication') LIKE 'resharding: %')
-            ORDER BY 1 FOR UPDATE OF r""";
+            WHERE %s = %s AND %s IS DISTINCT FROM %s
+              AND NOT EXISTS (SELECT FROM pg_publication WHERE pubname = {slot} AND obj_description(oid, 'pg_publication') LIKE 'resharding: %%')
+            ORDER BY 1 FOR UPDATE OF r""".formatted(
+                    ShardNames.baseSql("slot_name"),
+                    ShardNames.baseSql("{slot}"),
+                    ShardNames.countSql("slot_name"),
+                    ShardNames.countSql("{slot}"));
 
     /** The row filter of 30_publication.sql. */
-    private static final String OF_THIS_SHARD = """
-            coalesce(abs(hashtext(aggregate_id) % substring({slot} FROM '_[0-9]+_of_([0-9]+)$')::int) + 1
-                = substring({slot} FROM '_([0-9]+)_of_[0-9]+$')::int, true)""";
+    private static final String OF_THIS_SHARD = "coalesce(abs(hashtext(aggregate_id) %% %s) + 1 = %s, true)"
+            .formatted(ShardNames.countSql("{slot}"), ShardNames.numberSql("{slot}"));
 
     record Result(HoldSession session, long firstStep, long committedStep, HeldAggregates held) {}
 
@@ -60,7 +63,7 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
     static Optional<Result> run(
             StreamSettings settings, boolean holding, ContinuityGuard.Start start, Optional<HoldPosition> sent)
             throws SQLException {
-        String base = settings.slot().replaceFirst("_[0-9]+_of_[0-9]+$", "");
+        String base = ShardNames.base(settings.slot());
         List<OutboxObjects> found;
         try (Session catalog = Session.plain(settings)) {
             found = OutboxObjects.withHolds(catalog, settings);
