@@ -19,7 +19,7 @@ import java.util.Objects;
 final class CheckedStream {
 
     private final StreamSettings settings;
-    private final ServerState server;
+    private final ServerSnapshot server;
     private final ReceiptWriter receipts;
     private final Map<String, Object> labels;
     private volatile long start;
@@ -30,7 +30,7 @@ final class CheckedStream {
     /** {@code start} is 0 if Debezium is about to create the slot. */
     CheckedStream(
             StreamSettings settings,
-            ServerState server,
+            ServerSnapshot server,
             ReceiptWriter receipts,
             Map<String, Object> labels,
             long start) {
@@ -54,7 +54,7 @@ final class CheckedStream {
         }
         try (Session session = Session.plain(settings)) {
             ServerReader reader = new ServerReader(session);
-            ServerState.Slot slot = reader.slot(settings.slot()).orElse(null);
+            ServerSnapshot.Slot slot = reader.slot(settings.slot()).orElse(null);
             if (slot == null
                     || !reader.startedAt().equals(server.startedAt())
                     || (start != 0 && slot.confirmed() > start && !settings.slotMayLead())

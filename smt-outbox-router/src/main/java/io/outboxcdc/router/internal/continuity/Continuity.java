@@ -7,7 +7,7 @@ import io.outboxcdc.router.internal.continuity.Decision.Resume;
 import io.outboxcdc.router.internal.continuity.Decision.StartAt;
 import io.outboxcdc.router.internal.continuity.Decision.TrustSlot;
 import io.outboxcdc.router.internal.continuity.Decision.Wait;
-import io.outboxcdc.router.internal.continuity.ServerState.Slot;
+import io.outboxcdc.router.internal.continuity.ServerSnapshot.Slot;
 import io.outboxcdc.router.internal.offset.StoredPosition;
 import io.outboxcdc.router.internal.offset.StoredPosition.Kind;
 import io.outboxcdc.sql.internal.task.GapRule;
@@ -31,7 +31,7 @@ import java.util.Optional;
 record Continuity(
         String connector,
         Map<String, ?> stored,
-        ServerState server,
+        ServerSnapshot server,
         KafkaEvidence kafka,
         boolean slotMayLead,
         Optional<SlotOutline> contents) {

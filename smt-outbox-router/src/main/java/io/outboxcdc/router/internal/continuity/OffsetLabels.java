@@ -23,12 +23,12 @@ record OffsetLabels(Map<String, ?> offset) {
     private static final List<String> ABANDONED = List.of(ABANDONED_FROM, ABANDONED_TO, ABANDONED_AT);
     private static final Duration REPORTED_FOR = Duration.ofDays(7);
 
-    boolean isOfAnotherSystem(ServerState server) {
+    boolean isOfAnotherSystem(ServerSnapshot server) {
         return offset.get(SYSTEM_ID) instanceof String id && !id.equals(server.systemId());
     }
 
     /** Where the server left the offset's timeline, if it did. */
-    Optional<Long> fork(ServerState server) {
+    Optional<Long> fork(ServerSnapshot server) {
         return Optional.ofNullable(server.forks().get(SourceOffset.number(offset, TIMELINE)));
     }
 
@@ -45,7 +45,7 @@ record OffsetLabels(Map<String, ?> offset) {
     }
 
     /** The labels of the stream that follows this offset. */
-    Map<String, Object> next(ServerState server, boolean slotMayLead, Optional<Decision.Abandoned> abandoned) {
+    Map<String, Object> next(ServerSnapshot server, boolean slotMayLead, Optional<Decision.Abandoned> abandoned) {
         Map<String, Object> labels = new HashMap<>();
         labels.put(STREAM, Long.toString(server.nowMicros(), Character.MAX_RADIX));
         labels.put(SYSTEM_ID, server.systemId());

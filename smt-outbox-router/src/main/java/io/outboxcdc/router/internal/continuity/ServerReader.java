@@ -1,6 +1,6 @@
 package io.outboxcdc.router.internal.continuity;
 
-import io.outboxcdc.router.internal.continuity.ServerState.Slot;
+import io.outboxcdc.router.internal.continuity.ServerSnapshot.Slot;
 import org.postgresql.replication.LogSequenceNumber;
 
 import java.sql.SQLException;
@@ -23,14 +23,14 @@ record ServerReader(Session session) {
             FROM pg_replication_slots s, to_jsonb(s) j WHERE slot_name = ? AND database = current_database()""";
 
     /** Needs a replication session. */
-    ServerState read(String slotName, RegistryTables registry) throws SQLException {
+    ServerSnapshot read(String slotName, RegistryTables registry) throws SQLException {
         Optional<Slot> slot = releasedSlot(slotName);
         // Before the timeline, which a promotion in between would change.
         boolean standby = session.one("SELECT pg_is_in_recovery()", row -> row.getBoolean(1));
         long now = session.one("SELECT (extract(epoch FROM now()) * 1000000)::bigint", row -> row.getLong(1));
         return session.one(
                 "IDENTIFY_SYSTEM",
-                row -> new ServerState(
+                row -> new ServerSnapshot(
                         row.getString("systemid"),
                         row.getLong("timeline"),
                         forks(row.getLong("timeline")),

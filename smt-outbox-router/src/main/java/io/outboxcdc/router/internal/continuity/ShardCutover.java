@@ -1,6 +1,6 @@
 package io.outboxcdc.router.internal.continuity;
 
-import io.outboxcdc.router.internal.continuity.ServerState.Slot;
+import io.outboxcdc.router.internal.continuity.ServerSnapshot.Slot;
 import io.outboxcdc.sql.internal.task.ShardNames;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 
 /** The facts of one start, and the decision about them. */
 record StartCheck(
-        Map<String, ?> stored, ServerState server, RegistryTables registry, KafkaEvidence kafka, Decision decision) {
+        Map<String, ?> stored, ServerSnapshot server, RegistryTables registry, KafkaEvidence kafka, Decision decision) {
 
     /** Returns only if the task may read. */
     static StartCheck run(
@@ -30,7 +30,7 @@ record StartCheck(
         boolean probed;
         try (Session session = Session.replication(settings)) {
             RegistryTables registry = RegistryTables.find(session, settings);
-            ServerState server = new ServerReader(session).read(settings.slot(), registry);
+            ServerSnapshot server = new ServerReader(session).read(settings.slot(), registry);
             // After the slot: a predecessor stores an offset before it confirms it.
             Map<String, ?> stored = offset.get();
             KafkaEvidence kafka =

@@ -4,7 +4,7 @@ import io.outboxcdc.router.internal.continuity.Decision.Abandoned;
 import io.outboxcdc.router.internal.continuity.Decision.Fail;
 import io.outboxcdc.router.internal.continuity.Decision.Resume;
 import io.outboxcdc.router.internal.continuity.Decision.StartAt;
-import io.outboxcdc.router.internal.continuity.ServerState.Slot;
+import io.outboxcdc.router.internal.continuity.ServerSnapshot.Slot;
 import io.outboxcdc.router.internal.continuity.SlotOutline.Begin;
 import io.outboxcdc.router.internal.continuity.SlotOutline.End;
 import io.outboxcdc.router.internal.continuity.SlotOutline.Mark;
@@ -190,7 +190,7 @@ class ContinuityTest {
             marks.add(new Begin(100 * n - 10, n, n * SECOND + (n > sharedTransactions ? LATER : 0)));
             marks.add(new End(100 * n));
         }
-        ServerState server = new ServerState(
+        ServerSnapshot server = new ServerSnapshot(
                 system,
                 1L + forks.size(),
                 forks,

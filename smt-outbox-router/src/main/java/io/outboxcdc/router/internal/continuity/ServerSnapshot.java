@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param decoded whether the server's statistics count a transaction for the slot
  * @param recordable whether the task can record its position: not with the scripts of 0.2.0, or without the privilege
  */
-record ServerState(
+record ServerSnapshot(
         String systemId,
         long timeline,
         Map<Long, Long> forks,
