@@ -1,13 +1,11 @@
 package io.outboxcdc.relay.database;
 
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Jdbc;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -36,55 +34,34 @@ public final class ShardTable {
 
     /** Records this instance's heartbeat, and returns all live instances. */
     public Set<String> join() throws SQLException {
-        try (PreparedStatement join = connection.prepareStatement("""
+        Jdbc.execute(connection, """
                 INSERT INTO %s (instance, alive_until)
                 VALUES (?, clock_timestamp() + ? * interval '1 millisecond')
-                ON CONFLICT (instance) DO UPDATE SET alive_until = excluded.alive_until""".formatted(instances))) {
-            join.setString(1, instance);
-            join.setLong(2, lease.toMillis());
-            join.executeUpdate();
-        }
-        Set<String> alive = new HashSet<>();
-        try (PreparedStatement others =
-                connection.prepareStatement("""
+                ON CONFLICT (instance) DO UPDATE SET alive_until = excluded.alive_until""".formatted(instances), instance, lease.toMillis());
+        String alive = """
                 WITH gone AS (DELETE FROM %1$s WHERE %2$s RETURNING instance)
-                SELECT instance FROM %1$s WHERE instance NOT IN (SELECT instance FROM gone)""".formatted(instances, isExpired("alive_until")))) {
-            others.setLong(1, lease.toMillis());
-            try (ResultSet row = others.executeQuery()) {
-                while (row.next()) {
-                    alive.add(row.getString(1));
-                }
-            }
-        }
-        return alive;
+                SELECT instance FROM %1$s WHERE instance NOT IN (SELECT instance FROM gone)""".formatted(instances, isExpired("alive_until"));
+        return new HashSet<>(Jdbc.list(connection, alive, row -> row.getString(1), lease.toMillis()));
     }
 
     /** Renews this instance's leases and returns them. */
     public Set<Lease> renew() throws SQLException {
-        try (PreparedStatement renew = connection.prepareStatement("""
+        String renew = """
                 UPDATE %s SET leased_until = clock_timestamp() + ? * interval '1 millisecond'
-                WHERE owner = ? RETURNING shard, epoch""".formatted(shards))) {
-            renew.setLong(1, lease.toMillis());
-            renew.setString(2, instance);
-            return new HashSet<>(leases(renew));
-        }
+                WHERE owner = ? RETURNING shard, epoch""".formatted(shards);
+        return new HashSet<>(leases(renew, lease.toMillis(), instance));
     }
 
     /** Acquires shards that have no valid lease. */
     public List<Lease> claim(int limit) throws SQLException {
-        try (PreparedStatement claim = connection.prepareStatement("""
+        String claim = """
                 UPDATE %1$s SET owner = ?, epoch = epoch + 1,
                     leased_until = clock_timestamp() + ? * interval '1 millisecond'
                 WHERE shard IN (SELECT shard FROM %1$s
                     WHERE owner IS NULL OR %2$s
                     ORDER BY shard LIMIT ? FOR UPDATE SKIP LOCKED)
-                RETURNING shard, epoch""".formatted(shards, isExpired("leased_until")))) {
-            claim.setString(1, instance);
-            claim.setLong(2, lease.toMillis());
-            claim.setLong(3, lease.toMillis());
-            claim.setInt(4, limit);
-            return leases(claim);
-        }
+                RETURNING shard, epoch""".formatted(shards, isExpired("leased_until"));
+        return leases(claim, instance, lease.toMillis(), lease.toMillis(), limit);
     }
 
     /**
@@ -99,43 +76,27 @@ public final class ShardTable {
 
     /** Releases a shard, unless another instance has acquired it since. */
     public static void release(Connection connection, TableName table, Lease lease) throws SQLException {
-        try (PreparedStatement release =
-                connection.prepareStatement("""
-                UPDATE %s SET owner = NULL, leased_until = NULL WHERE shard = ? AND epoch = ?""".formatted(table.related("shard").sql()))) {
-            release.setInt(1, lease.shard());
-            release.setLong(2, lease.epoch());
-            release.executeUpdate();
-        }
+        new Statements(connection, table)
+                .run(
+                        "UPDATE {outbox_shard} SET owner = NULL, leased_until = NULL WHERE shard = ? AND epoch = ?",
+                        lease.shard(),
+                        lease.epoch());
     }
 
     /** Deregisters this instance. */
     public void leave() throws SQLException {
-        try (PreparedStatement leave =
-                connection.prepareStatement("DELETE FROM %s WHERE instance = ?".formatted(instances))) {
-            leave.setString(1, instance);
-            leave.executeUpdate();
-        }
+        Jdbc.execute(connection, "DELETE FROM %s WHERE instance = ?".formatted(instances), instance);
     }
 
     /** The number of the last batch marked as published; empty if the lease was lost. */
     public static OptionalLong batch(Connection connection, TableName table, Lease lease) throws SQLException {
-        try (PreparedStatement batch = connection.prepareStatement("SELECT batch FROM %s WHERE shard = ? AND epoch = ?"
-                .formatted(table.related("shard").sql()))) {
-            batch.setInt(1, lease.shard());
-            batch.setLong(2, lease.epoch());
-            try (ResultSet row = batch.executeQuery()) {
-                return row.next() ? OptionalLong.of(row.getLong(1)) : OptionalLong.empty();
-            }
-        }
+        String query = "SELECT batch FROM %s WHERE shard = ? AND epoch = ?"
+                .formatted(table.related("shard").sql());
+        return Jdbc.first(connection, query, row -> OptionalLong.of(row.getLong(1)), lease.shard(), lease.epoch())
+                .orElse(OptionalLong.empty());
     }
 
-    private static List<Lease> leases(PreparedStatement statement) throws SQLException {
-        List<Lease> leases = new ArrayList<>();
-        try (ResultSet row = statement.executeQuery()) {
-            while (row.next()) {
-                leases.add(new Lease(row.getInt(1), row.getLong(2)));
-            }
-        }
-        return leases;
+    private List<Lease> leases(String sql, Object... values) throws SQLException {
+        return Jdbc.list(connection, sql, row -> new Lease(row.getInt(1), row.getLong(2)), values);
     }
 }

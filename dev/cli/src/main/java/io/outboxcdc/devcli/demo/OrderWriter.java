@@ -1,12 +1,11 @@
 package io.outboxcdc.devcli.demo;
 
 import io.outboxcdc.client.ledger.Ledger;
+import io.outboxcdc.sql.internal.task.Jdbc;
 import io.outboxcdc.stack.PostgresAddress;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
@@ -94,7 +93,7 @@ final class OrderWriter implements AutoCloseable {
             open = database.connect();
             open.setNetworkTimeout(Runnable::run, ANSWER_MILLIS);
             DemoSchema.enter(open);
-            execute(open, "INSERT INTO outbox_demo.writer (id) VALUES (?) ON CONFLICT DO NOTHING", id);
+            Jdbc.execute(open, "INSERT INTO outbox_demo.writer (id) VALUES (?) ON CONFLICT DO NOTHING", id);
             open.setAutoCommit(false);
         }
         return open;
@@ -102,7 +101,7 @@ final class OrderWriter implements AutoCloseable {
 
     private void write(Connection connection) throws SQLException {
         transactions++;
-        execute(connection, "UPDATE outbox_demo.writer SET transactions = ? WHERE id = ?", transactions, id);
+        Jdbc.execute(connection, "UPDATE outbox_demo.writer SET transactions = ? WHERE id = ?", transactions, id);
         OrderTransaction transaction = new OrderTransaction(connection);
         fill(transaction);
         List<OrderTransaction.Appended> events = transaction.appended();
@@ -118,15 +117,13 @@ final class OrderWriter implements AutoCloseable {
     }
 
     private void settle(Connection connection, InDoubt doubt) throws SQLException {
-        boolean committed;
-        // Waits for the transaction, if it is still at work: it holds the row's lock.
-        try (PreparedStatement query =
-                connection.prepareStatement("SELECT transactions FROM outbox_demo.writer WHERE id = ? FOR UPDATE")) {
-            query.setObject(1, id);
-            try (ResultSet row = query.executeQuery()) {
-                committed = row.next() && row.getLong(1) == doubt.number();
-            }
-        }
+        // If the transaction is still running, this waits for its lock on the row.
+        boolean committed = Jdbc.list(
+                        connection,
+                        "SELECT transactions FROM outbox_demo.writer WHERE id = ? FOR UPDATE",
+                        row -> row.getLong(1),
+                        id)
+                .contains(doubt.number());
         connection.commit();
         if (committed) {
             committed(doubt.events());
@@ -134,15 +131,6 @@ final class OrderWriter implements AutoCloseable {
             doubt.events().forEach(event -> ledger.rolledBack(event.id()));
             budget.addAndGet(doubt.events().size());
             inDoubt = null;
-        }
-    }
-
-    private static void execute(Connection connection, String sql, Object... values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            for (int i = 0; i < values.length; i++) {
-                statement.setObject(i + 1, values[i]);
-            }
-            statement.executeUpdate();
         }
     }
 
