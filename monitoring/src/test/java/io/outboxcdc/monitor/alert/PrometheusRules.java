@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /** The rules as files for Prometheus 2.42 or newer, which knows {@code keep_firing_for}. */
 final class PrometheusRules {
 
-    /** The one thing that the monitor cannot say itself. */
+    /** The monitor cannot report its own failure. */
     static final PrometheusRule MONITOR_SILENT = new PrometheusRule(
             "OutboxMonitorSilent",
             Severity.PAGE,
@@ -43,7 +43,7 @@ final class PrometheusRules {
         return file(AlertRule.class, "slot-monitor", rules, runbook);
     }
 
-    /** As in {@link AlertEngine}: while nobody can know that it is over, an alert goes on, with the labels that it has. */
+    /** As in {@link AlertEngine}: an alert keeps firing, with its labels, while its condition cannot be read. */
     private static String expression(AlertRule rule) {
         String condition = Promql.of(rule.condition());
         return rule.unknown()

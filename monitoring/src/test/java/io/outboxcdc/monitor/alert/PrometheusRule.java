@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 record PrometheusRule(
         String name, Severity severity, String expression, Duration hold, String summary, List<String> labels) {
 
-    /** So long a condition has to be gone before an alert ends; the monitor's own default is the same. */
+    /** How long a condition must be absent before its alert resolves. It matches the monitor's default. */
     private static final Duration KEEP_FIRING = Duration.ofMinutes(1);
 
     /** The rule as an item of a group; {@code runbook} is the page with its section. */
