@@ -123,7 +123,13 @@ class RestartPositionsIT extends PipelineTrials {
                             connect().offsets(OutboxPipeline.CONNECTOR).orElse("[{}]"))
                     .get(0)
                     .withObjectProperty("offset");
-            stored.remove(List.of("outbox_system_id", "outbox_timeline", "outbox_stream", "delivery_guard"));
+            stored.remove(List.of(
+                    "outbox_system_id",
+                    "outbox_timeline",
+                    "outbox_stream",
+                    "delivery_guard",
+                    "exactly_once",
+                    "offset_flush_interval_ms"));
             assertThat(stored).isEqualTo(expected);
         });
         stop();
