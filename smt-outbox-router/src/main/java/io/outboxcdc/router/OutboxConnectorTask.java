@@ -159,6 +159,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         try {
             super.doStop();
         } finally {
+            tuning.ifPresent(StreamTuning::stop);
             gate.stop();
             continuity.stop();
         }

@@ -9,23 +9,31 @@ import org.jspecify.annotations.Nullable;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Counts an inserted row toward {@code max.queue.size.in.bytes} by the size of its columns, which is what a Kafka transaction has to
  * carry. Debezium walks the whole envelope and adds over 2 kB, so batches of small events end early. {@code max.queue.size}
- * bounds that overhead instead.
+ * and the {@link HeapShare} bound that overhead instead.
  */
 final class RowSizedEvent extends DataChangeEvent {
 
     /** Room for a number, or for the framing of a text. */
     private static final int COLUMN_BYTES = 24;
 
-    RowSizedEvent(SourceRecord record) {
+    private final LongUnaryOperator weight;
+
+    RowSizedEvent(SourceRecord record, LongUnaryOperator weight) {
         super(record);
+        this.weight = weight;
     }
 
     @Override
     public long objectSize() {
+        return weight.applyAsLong(rowSize());
+    }
+
+    private long rowSize() {
         if (!(getRecord().value() instanceof Struct change)
                 || member(change, "before") != null
                 || !(member(change, "after") instanceof Struct row)) {

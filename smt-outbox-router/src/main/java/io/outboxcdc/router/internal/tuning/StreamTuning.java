@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 
 /** Installs cheaper versions of Debezium's collaborators. The stream is correct with either, so it may already run. */
 public final class StreamTuning {
@@ -24,13 +25,17 @@ public final class StreamTuning {
     private final BacklogPacer pacer;
     private final QueuePoller poller;
     private final ChangeEventSourceCoordinator<?, ?> coordinator;
+    private final HeapShare heap;
     private boolean readerTuned;
 
-    private StreamTuning(ChangeEventSourceCoordinator<?, ?> coordinator, Configuration config)
+    private StreamTuning(ChangeEventSourceCoordinator<?, ?> coordinator, Configuration config, HeapShare heap)
             throws ReflectiveOperationException {
         this.coordinator = coordinator;
+        this.heap = heap;
+        LongUnaryOperator weight = heap::weigh;
         Object dispatcher = PrivateFields.read(coordinator, "eventDispatcher");
-        PrivateFields.field(dispatcher, "changeEventCreator").set(dispatcher, (ChangeEventCreator) RowSizedEvent::new);
+        PrivateFields.field(dispatcher, "changeEventCreator")
+                .set(dispatcher, (ChangeEventCreator) record -> new RowSizedEvent(record, weight));
         for (String name : List.of("commonEventMeter", "streamingMeter")) {
             Object meter = PrivateFields.read(coordinator, "streamingMetrics", name);
             EventMetadataProvider exact = (EventMetadataProvider) PrivateFields.read(meter, "metadataProvider");
@@ -46,9 +51,11 @@ public final class StreamTuning {
 
     /** Empty, with a warning, if this Debezium version has other internals. */
     public static Optional<StreamTuning> apply(ChangeEventSourceCoordinator<?, ?> coordinator, Configuration config) {
+        HeapShare heap = HeapShare.open(config.getLong(CommonConnectorConfig.MAX_QUEUE_SIZE_IN_BYTES));
         try {
-            return Optional.of(new StreamTuning(coordinator, config));
+            return Optional.of(new StreamTuning(coordinator, config, heap));
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+            heap.close();
             warn(e);
             return Optional.empty();
         }
@@ -63,6 +70,11 @@ public final class StreamTuning {
             tuneReader();
         }
         return records;
+    }
+
+    /** Leaves this task's share of the heap to the others. */
+    public void stop() {
+        heap.close();
     }
 
     /** Debezium creates its reader on another thread, after any snapshot. */

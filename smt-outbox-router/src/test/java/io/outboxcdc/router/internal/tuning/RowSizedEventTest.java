@@ -25,8 +25,8 @@ class RowSizedEventTest {
                         change(Schema.STRING_SCHEMA, "€".repeat(1000), "after"),
                         change(Schema.BYTES_SCHEMA, new byte[3000], "after"),
                         change(Schema.BYTES_SCHEMA, ByteBuffer.allocate(3000), "after")))
-                .allSatisfy(record ->
-                        assertThat(new RowSizedEvent(record).objectSize()).isBetween(3000L, 3100L));
+                .allSatisfy(record -> assertThat(new RowSizedEvent(record, size -> size).objectSize())
+                        .isBetween(3000L, 3100L));
     }
 
     @Test
@@ -37,7 +37,7 @@ class RowSizedEventTest {
                         change(Schema.STRING_SCHEMA, "updated", "before", "after"),
                         change(Schema.BYTES_SCHEMA, new byte[3000], "message"),
                         new SourceRecord(Map.of(), Map.of(), "tombstone", null, null)))
-                .allSatisfy(record -> assertThat(new RowSizedEvent(record).objectSize())
+                .allSatisfy(record -> assertThat(new RowSizedEvent(record, size -> size).objectSize())
                         .isEqualTo(new DataChangeEvent(record).objectSize()));
     }
 
