@@ -37,7 +37,14 @@ public record Stage(String name, Health health, String detail) {
     static Stage slot(SlotStatus status) {
         return status.finding().state() == SlotState.OK
                         && status.measures().lag().atLeast()
-                ? new Stage("Slot", UNKNOWN, "has not been seen to catch up")
+                ? new Stage(
+                        "Slot",
+                        UNKNOWN,
+                        "has not been seen to catch up"
+                                + status.observation()
+                                        .waitReason()
+                                        .map(reason -> ": " + reason)
+                                        .orElse(""))
                 : slot(status.finding());
     }
 

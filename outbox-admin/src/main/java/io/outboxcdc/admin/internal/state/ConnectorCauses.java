@@ -9,6 +9,8 @@ import java.util.stream.Collectors;
 /** Explains a slot's state by its connector. */
 final class ConnectorCauses {
 
+    static final String DECODING = "the server is decoding a large transaction or old WAL";
+
     private ConnectorCauses() {}
 
     static String whyInactive(Observation sample) {
@@ -87,9 +89,8 @@ final class ConnectorCauses {
         if (sample.isKafkaDown()) {
             return sample.kafka().flatMap(Reading::reason).orElse("");
         }
-        if (sample.beingDecoded()) {
-            return "the server is decoding a large transaction or old WAL, and nothing can be confirmed until it"
-                    + " finishes";
+        if (sample.waitsForDecoding()) {
+            return DECODING + ", and nothing can be confirmed until it finishes";
         }
         if (connector.isPresent() && connector.get().offset().reason().isPresent()) {
             return "Kafka Connect does not return the stored offset ("

@@ -109,6 +109,14 @@ public record Observation(
         return standstill().compareTo(shownByKafka ? limit : limit.plus(cadence.confirmationInterval())) >= 0;
     }
 
+    /** Whether decoding is what delays events. An open transaction can have spill files while the walsender is idle or blocked by its client. */
+    public boolean waitsForDecoding() {
+        return beingDecoded
+                && slot().flatMap(SlotFacts::walsender)
+                        .filter(SlotFacts.Walsender::isBusy)
+                        .isPresent();
+    }
+
     /** Whether the offset request succeeded, even if it returned no offset. */
     boolean isOffsetKnown() {
         return connectorFacts()
@@ -153,6 +161,9 @@ public record Observation(
 
     /** Why a RUNNING task does not read yet, if the database shows it. */
     public Optional<String> waitReason() {
+        if (waitsForDecoding()) {
+            return Optional.of(ConnectorCauses.DECODING);
+        }
         if (server.value().filter(ServerFacts::inRecovery).isPresent()) {
             return Optional.of("the server is a standby");
         }

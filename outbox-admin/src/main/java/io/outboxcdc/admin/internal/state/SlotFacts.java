@@ -5,6 +5,7 @@ import io.outboxcdc.admin.catalog.ReplicationSlot;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 
 /**
  * A slot with its statistics.
@@ -31,6 +32,10 @@ public record SlotFacts(
     /** More than a walsender that keeps up has left to send. */
     private static final long FAR_BEHIND_BYTES = 64L * 1024 * 1024;
 
+    /** PostgreSQL 17 renamed WALRead to WalRead. */
+    private static final Pattern DECODING_IO =
+            Pattern.compile("Reorder.*|Snapbuild.*|WalRead", Pattern.CASE_INSENSITIVE);
+
     /**
      * The server process that streams the slot.
      *
@@ -44,7 +49,16 @@ public record SlotFacts(
             OptionalDouble replyAgeSeconds,
             Optional<Lsn> sent,
             long unsentBytes,
-            Optional<String> waitEvent) {}
+            Optional<String> waitEvent) {
+
+        /** Whether it has WAL to decode, and waits for nothing but its own disk I/O. */
+        boolean isBusy() {
+            return unsentBytes > 0
+                    && waitEvent
+                            .map(event -> DECODING_IO.matcher(event).matches())
+                            .orElse(true);
+        }
+    }
 
     /** Decoding statistics. {@code spilledOnDisk} needs PostgreSQL 15. */
     public record Decoding(SlotIdentity identity, long spillBytes, OptionalLong spilledOnDisk) {}
@@ -70,7 +84,7 @@ public record SlotFacts(
     }
 
     /**
-     * Whether the server is spilling a large transaction or reading old WAL. A reconnect would restart that work.
+     * Whether the server is decoding a large transaction or reading old WAL. A reconnect would restart that work.
      *
      * @param sentBefore the walsender's position in the previous sample
      * @param spilledRecently used if the server does not report spill files
@@ -83,8 +97,11 @@ public record SlotFacts(
                 .flatMap(Walsender::sent)
                 .map(sent -> sentBefore.map(sent::isAfter).orElse(false))
                 .orElse(false);
+        // The position stays at the commit record until all rows are filtered, whether or not they were spilled.
+        boolean atCommit = sentBefore.isPresent()
+                && walsender.filter(Walsender::isBusy).flatMap(Walsender::sent).equals(sentBefore);
         // A walsender that has exited may leave spill files behind.
-        return active() && (spilled || catchesUp);
+        return active() && (spilled || catchesUp || atCommit);
     }
 
     /** WAL that is confirmed but still retained. */

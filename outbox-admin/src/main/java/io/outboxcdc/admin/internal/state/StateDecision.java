@@ -17,6 +17,7 @@ public final class StateDecision {
     private static final double DEFAULT_SENDER_TIMEOUT_SECONDS = 60;
 
     private static final double MILLIS = 1000;
+    private static final String AWAIT_DECODING = "Wait, and do not restart the connector: decoding would start over.";
     private static final String RAISE_THE_LIMIT = "Raise max_slot_wal_keep_size now if the disk has space";
 
     private final Thresholds thresholds;
@@ -33,7 +34,7 @@ public final class StateDecision {
         checks.add(StateDecision::isUnreserved);
         checks.add(this::isBlockedByStandby);
         checks.add((sample, found) -> isInactive(sample, found));
-        checks.add((sample, found) -> isHung(found));
+        checks.add(StateDecision::isHung);
         checks.add(this::isStalled);
         checks.add(this::isUnderBackpressure);
         checks.add(this::isHeldByTransaction);
@@ -282,11 +283,14 @@ public final class StateDecision {
                 why));
     }
 
-    private static Optional<StateFinding> isHung(Found found) {
+    private static Optional<StateFinding> isHung(Observation sample, Found found) {
         double timeout = found.server.settings().walSenderTimeoutMillis() / MILLIS;
         double bound = (timeout > 0 ? timeout : DEFAULT_SENDER_TIMEOUT_SECONDS) / 2;
         Optional<Walsender> sender = found.slot.walsender();
-        if (sender.isEmpty() || sender.get().replyAgeSeconds().orElse(0) <= bound) {
+        // Within a large transaction, the walsender itself reads replies only after half of the timeout.
+        if (sender.isEmpty()
+                || sample.waitsForDecoding()
+                || sender.get().replyAgeSeconds().orElse(0) <= bound) {
             return Optional.empty();
         }
         return finding(
@@ -325,8 +329,8 @@ public final class StateDecision {
                 "the connector is connected but has confirmed nothing for "
                         + Words.duration(sample.standstill()) + ", with " + Words.bytes(unconfirmed) + " to confirm: "
                         + why,
-                sample.beingDecoded() && !sample.isKafkaDown()
-                        ? "Wait, and do not restart the connector: decoding would start over."
+                sample.waitsForDecoding() && !sample.isKafkaDown()
+                        ? AWAIT_DECODING
                         : sample.heartbeatsArrive()
                                 ? "Check the connector's log for the cause."
                                 : "Check the Kafka brokers, then the connector's log.",
@@ -369,8 +373,9 @@ public final class StateDecision {
                         + Words.duration(sample.lag().seconds()) + " behind and "
                         + (sample.isStalledFor(thresholds.catchingUpLag())
                                 ? "has confirmed nothing for " + Words.duration(sample.standstill())
-                                : "is making progress"),
-                "");
+                                : "is making progress")
+                        + (sample.waitsForDecoding() ? ": " + ConnectorCauses.DECODING : ""),
+                sample.waitsForDecoding() ? AWAIT_DECODING : "");
     }
 
     private static Optional<StateFinding> finding(SlotState state, String cause, String next) {

@@ -50,6 +50,7 @@ public final class SampleBuilder {
     private OptionalLong safeWalSize = OptionalLong.empty();
     private double replyAge = 1;
     private long unsent;
+    private Optional<String> waitEvent = Optional.empty();
     private Optional<Decoding> decoding = Optional.empty();
     private long timeoutMillis = 60_000;
     private final List<StandbySlot> standbys = new ArrayList<>();
@@ -181,6 +182,11 @@ public final class SampleBuilder {
     /** The server works for the reader. */
     public SampleBuilder beingDecoded() {
         beingDecoded = true;
+        return unsent(Math.max(1, unsent));
+    }
+
+    SampleBuilder waitEvent(String name) {
+        waitEvent = Optional.of(name);
         return this;
     }
 
@@ -526,7 +532,7 @@ public final class SampleBuilder {
                                 OptionalDouble.of(replyAge),
                                 Optional.of(new Lsn(head - unsent)),
                                 unsent,
-                                Optional.empty()))
+                                waitEvent))
                         : Optional.empty(),
                 decoding);
     }

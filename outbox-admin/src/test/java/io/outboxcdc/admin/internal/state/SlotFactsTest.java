@@ -43,7 +43,8 @@ class SlotFactsTest {
         Optional<Lsn> earlier = sent.map(position -> new Lsn(position.position() - 1));
 
         assertThat(isBeingDecoded(behind, earlier, 0)).isTrue();
-        assertThat(isBeingDecoded(behind, sent, 0)).isFalse();
+        assertThat(isBeingDecoded(behind.waitEvent("WalSenderWriteData"), sent, 0))
+                .isFalse();
     }
 
     @Test
