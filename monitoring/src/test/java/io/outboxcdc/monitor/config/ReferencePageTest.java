@@ -9,6 +9,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,34 +41,42 @@ class ReferencePageTest {
 
     @Test
     void theTableOfMetricsIsWhatIsDeclared() throws IOException {
-        check(
-                "metrics",
-                "| Metric | Labels | Meaning |\n| --- | --- | --- |\n"
-                        + Arrays.stream(Metric.values())
-                                .map(metric -> "| `%s` | %s | %s |\n"
-                                        .formatted(
-                                                metric.queryName(),
-                                                String.join(", ", metric.of().labels()),
-                                                metric.help()))
-                                .collect(Collectors.joining()));
+        Map<List<String>, String> rowsByLabels = new LinkedHashMap<>();
+        for (Metric metric : Metric.values()) {
+            List<String> labels = metric.of().labels();
+            List<String> shared = labels.stream()
+                    .filter(List.of("database", "slot", "cluster")::contains)
+                    .toList();
+            String own =
+                    labels.stream().filter(label -> !shared.contains(label)).collect(Collectors.joining(","));
+            rowsByLabels.merge(
+                    shared,
+                    "| `%s%s` | %s |\n"
+                            .formatted(metric.queryName(), own.isEmpty() ? "" : "{" + own + "}", metric.help()),
+                    String::concat);
+        }
+        StringBuilder tables = new StringBuilder();
+        rowsByLabels.forEach((labels, rows) -> tables.append("### %s\n\n| Metric | Meaning |\n| --- | --- |\n%s\n"
+                .formatted(
+                        labels.isEmpty() ? "The monitor itself" : "By `" + String.join("` and `", labels) + "`",
+                        rows)));
+
+        check("metrics", tables.toString());
     }
 
     @Test
     void theTableOfAlertsIsWhatIsDeclared() throws IOException {
-        check(
-                "alerts",
-                "| Alert | Severity | After | When |\n| --- | --- | --- | --- |\n"
-                        + Arrays.stream(AlertRule.values())
-                                .map(rule -> "| `%s` | %s | %s | %s |\n"
-                                        .formatted(
-                                                rule.alertName(),
-                                                rule.severity().label(),
-                                                rule.hold().isZero()
-                                                        ? "at once"
-                                                        : Words.duration((double)
-                                                                rule.hold().toSeconds()),
-                                                rule.summary()))
-                                .collect(Collectors.joining()));
+        StringBuilder table = new StringBuilder("| Fires after | Severity | Alerts |\n| --- | --- | --- |\n");
+        Arrays.stream(AlertRule.values())
+                .sorted(Comparator.comparing(AlertRule::hold).thenComparing(AlertRule::severity))
+                .collect(Collectors.groupingBy(
+                        rule -> Words.duration((double) rule.hold().toSeconds()) + " | "
+                                + rule.severity().label(),
+                        LinkedHashMap::new,
+                        Collectors.mapping(rule -> "`" + rule.alertName() + "`", Collectors.joining(", "))))
+                .forEach((cells, alerts) -> table.append("| %s | %s |\n".formatted(cells, alerts)));
+
+        check("alerts", table.toString());
     }
 
     private static void check(String section, String expected) throws IOException {
@@ -80,7 +92,7 @@ class ReferencePageTest {
         }
 
         assertThat(page.substring(from, to))
-                .as("write it anew: mvn test -pl monitoring -Dtest=ReferencePageTest -DargLine=-D%s=true", WRITE)
+                .as("regenerate it: mvn test -pl monitoring -Dtest=ReferencePageTest -DargLine=-D%s=true", WRITE)
                 .isEqualTo(expected);
     }
 }
