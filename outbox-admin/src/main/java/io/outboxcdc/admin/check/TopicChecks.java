@@ -28,6 +28,7 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
     private static final long LARGE_SEGMENT_BYTES = 64 * 1024 * 1024;
 
     static void run(Pipeline pipeline, KafkaCluster kafka, Findings out) {
+        ProducerBufferCheck.run(pipeline, kafka, out);
         Set<String> names = new TreeSet<>(kafka.topics().keySet());
         names.addAll(pipeline.allowedTopics());
         names.addAll(pipeline.deadLetterTopics());

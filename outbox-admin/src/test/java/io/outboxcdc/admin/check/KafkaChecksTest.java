@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -163,6 +166,37 @@ class KafkaChecksTest {
                         .sorted()
                         .collect(Collectors.joining(" ")))
                 .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "30, connector.class=PostgresConnector, false",
+        "600, connector.class=PostgresConnector, true",
+        "600, errors.tolerance=all, true",
+        "600, producer.override.partitioner.class=Custom, true",
+        "1200, tasks.max=1, false",
+        "1200, producer.override.batch.size=1000000, true",
+        "9000, tasks.max=1, true"
+    })
+    void warnsOfAProducerBufferThatIsTooSmallForThePartitionsUntilItsAdviceIsFollowed(
+            int partitions, String change, boolean warns) {
+        for (String name : List.of("outbox.event.order", "outbox.event.invoice", "unrelated")) {
+            topics.put(name, new KafkaCluster.Topic(partitions / 2, 3, new ConnectorSettings(Map.of())));
+        }
+        names = topics.keySet();
+
+        List<Finding> found = findings(change).stream()
+                .filter(finding -> finding.code().equals("PRODUCER_BUFFER"))
+                .toList();
+
+        assertThat(found).hasSize(warns ? 1 : 0).noneMatch(Finding::blocksDeployment);
+        Stream<String> advice = Pattern.compile("producer[.a-z]+=\\d+")
+                .matcher(found.toString())
+                .results()
+                .map(MatchResult::group);
+        assertThat(findings(Stream.concat(Stream.of(change), advice).toArray(String[]::new)))
+                .extracting(Finding::code)
+                .doesNotContain("PRODUCER_BUFFER");
     }
 
     private void topic(String name, int replicas, Map<String, String> settings) {
