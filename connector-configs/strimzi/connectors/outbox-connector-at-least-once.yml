@@ -52,7 +52,8 @@ spec:
     producer.override.interceptor.classes: ""
     producer.override.compression.type: lz4
     producer.override.linger.ms: 0
-    producer.override.batch.size: 262144
+    producer.override.batch.size: 131072
+    producer.override.buffer.memory: 16777216
     producer.override.max.request.size: 1048576
     topic.creation.default.replication.factor: -1
     topic.creation.default.partitions: -1

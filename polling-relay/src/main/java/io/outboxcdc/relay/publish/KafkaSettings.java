@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The settings of the relay's Kafka clients: the shipped connector's defaults, the user's overrides, and fixed values.
+ * The settings of the relay's Kafka clients: its defaults, the user's overrides, and fixed values.
  *
  * @param given the user's settings
  */
@@ -29,10 +29,15 @@ public record KafkaSettings(Map<String, String> given) {
             ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, "1");
 
     private static final Map<String, String> DEFAULTS = Map.of(
-            ProducerConfig.COMPRESSION_TYPE_CONFIG, "lz4",
-            ProducerConfig.BATCH_SIZE_CONFIG, "262144",
-            ProducerConfig.MAX_REQUEST_SIZE_CONFIG, "1048576",
-            ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, "10000");
+            ProducerConfig.COMPRESSION_TYPE_CONFIG,
+            "lz4",
+            // Each row can open a batch for its partition. The default buffer holds 1,024 of this size.
+            ProducerConfig.BATCH_SIZE_CONFIG,
+            "32768",
+            ProducerConfig.MAX_REQUEST_SIZE_CONFIG,
+            "1048576",
+            ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,
+            "10000");
 
     public KafkaSettings {
         given = Map.copyOf(given);

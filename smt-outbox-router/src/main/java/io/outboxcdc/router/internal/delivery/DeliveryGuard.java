@@ -35,6 +35,7 @@ public final class DeliveryGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryGuard.class);
     private static final int ADMIN_TIMEOUT_MILLIS = 10_000;
+    private static final long RELEASE_MILLIS = 250;
 
     private final PendingWrites pending = new PendingWrites();
     private final Admin admin;
@@ -50,6 +51,7 @@ public final class DeliveryGuard {
     private DeliveryGuard(
             Producer<byte[], byte[]> original,
             AbstractConfig config,
+            Map<String, String> connector,
             Optional<String> offsetsTopic,
             DisabledSafeguards disabled) {
         this.disabled = disabled;
@@ -63,13 +65,15 @@ public final class DeliveryGuard {
         admin = Admin.create(settings);
         catalog = new KafkaTopicCatalog(admin);
         BatchLimit batchLimit = new BatchLimit(config.getInt(ProducerConfig.BATCH_SIZE_CONFIG), catalog);
-        producer = new GuardedProducer(original, pending, batchLimit, offsetsTopic);
+        producer = new GuardedProducer(
+                original, pending, batchLimit, PartitionGrouping.of(config, connector, catalog), offsetsTopic);
         // With fewer acks, an acknowledged record can be past the end that Kafka reports.
         losses = Set.of("all", "-1").contains(config.getString(ProducerConfig.ACKS_CONFIG))
                 ? Optional.of(new LossDetector(new KafkaLogs(admin, settings)))
                 : Optional.empty();
         losses.ifPresent(producer::reportTo);
-        watchdog = Executors.newSingleThreadScheduledExecutor(work -> {
+        // A release can block until the stall detector ends it.
+        watchdog = Executors.newScheduledThreadPool(transactional ? 1 : 2, work -> {
             Thread thread = new Thread(work, name);
             thread.setDaemon(true);
             return thread;
@@ -91,10 +95,13 @@ public final class DeliveryGuard {
         try {
             WorkerTaskAccess worker = WorkerTaskAccess.of(task, context);
             Optional<String> offsetsTopic = worker.transactionalOffsetsTopic();
-            guard = new DeliveryGuard(worker.producer(), worker.producerConfig(), offsetsTopic, disabled);
+            guard = new DeliveryGuard(worker.producer(), worker.producerConfig(), settings, offsetsTopic, disabled);
             guard.watch(offsetsTopic);
             OutputLimits limits = new OutputLimits(
-                    worker.producerConfig().getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
+                    // The producer rejects a record that exceeds either.
+                    (int) Math.min(
+                            worker.producerConfig().getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
+                            worker.producerConfig().getLong(ProducerConfig.BUFFER_MEMORY_CONFIG)),
                     GuardOption.maxRejections(settings));
             worker.replaceProducer(guard.producer.proxy(guard::close));
             guard.installOutput(worker, settings, limits, history);
@@ -131,7 +138,7 @@ public final class DeliveryGuard {
     /** Throws if a write has stalled or was lost, or a conversion has failed, and lets the router on this thread see the cluster's topics. */
     public void beforePoll() {
         losses.ifPresent(LossDetector::throwIfLost);
-        producer.throwIfStalled();
+        producer.beforePoll();
         chain.ifPresent(GuardedChain::throwIfFailed);
         TopicCatalog.bind(catalog);
         if (catalog.wasDenied()) {
@@ -190,6 +197,9 @@ public final class DeliveryGuard {
         offsetsTopic.ifPresent(topic -> watchdog.execute(() -> OffsetsCompaction.enable(admin, topic)));
         if (transactional) {
             watchdog.execute(() -> BrokerDefects.warn(admin));
+        } else {
+            watchdog.scheduleWithFixedDelay(
+                    producer::releaseIfIdle, RELEASE_MILLIS, RELEASE_MILLIS, TimeUnit.MILLISECONDS);
         }
         StallDetector detector = new StallDetector(pending, topics -> TopicHealth.read(admin, topics));
         long interval = StallDetector.INTERVAL.toMillis();

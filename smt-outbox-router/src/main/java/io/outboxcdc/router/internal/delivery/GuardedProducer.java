@@ -45,9 +45,12 @@ final class GuardedProducer {
             "hashCode",
             "toString");
 
+    private static final Set<String> NEEDS_EARLIER_SENDS = Set.of("send", "flush", "abortTransaction");
+
     private final Producer<byte[], byte[]> producer;
     private final PendingWrites pending;
     private final BatchLimit batchLimit;
+    private final GroupedSends grouped;
     private final Optional<String> offsetsTopic;
     private volatile @Nullable DeliveryException stall;
     private volatile @Nullable DeliveryException rejection;
@@ -59,11 +62,13 @@ final class GuardedProducer {
             Producer<byte[], byte[]> producer,
             PendingWrites pending,
             BatchLimit batchLimit,
+            PartitionGrouping grouping,
             Optional<String> offsetsTopic) {
         this.producer = producer;
         this.pending = pending;
         this.batchLimit = batchLimit;
         this.offsetsTopic = offsetsTopic;
+        grouped = new GroupedSends(grouping, this::dispatch);
     }
 
     /** A dynamic proxy, because the methods of {@link Producer} differ between Kafka versions. */
@@ -91,6 +96,19 @@ final class GuardedProducer {
         beforeCommit = action;
     }
 
+    /** Sends the rest of the previous poll. */
+    void beforePoll() {
+        try {
+            grouped.release();
+        } finally {
+            throwIfStalled();
+        }
+    }
+
+    void releaseIfIdle() {
+        grouped.releaseIfIdle();
+    }
+
     /** Fails the task from another thread. Closing the producer releases a blocked send or commit. */
     void fail(DeliveryException cause) {
         stall = cause;
@@ -109,6 +127,9 @@ final class GuardedProducer {
         if (method.getName().equals("send") && arguments.length == 2) {
             return send((ProducerRecord<byte[], byte[]>) arguments[0], (Callback) arguments[1]);
         }
+        if (NEEDS_EARLIER_SENDS.contains(method.getName())) {
+            grouped.release();
+        }
         return offsetsTopic.isEmpty() || NEVER_COMMIT.contains(method.getName())
                 ? forward(method, arguments)
                 : commit(method, arguments);
@@ -123,14 +144,26 @@ final class GuardedProducer {
     }
 
     private Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
-        boolean isOffset = record.topic().equals(offsetsTopic.orElse(null));
         // An offset is one small record, and the connector may lack the ACL to read that topic's limit.
-        if (!isOffset && batchLimit.startsNewBatch(record)) {
+        if (isOffset(record)) {
+            grouped.release();
+            return dispatch(record, callback);
+        }
+        if (batchLimit.startsNewBatch(record)) {
+            grouped.release();
             producer.flush();
         }
+        return grouped.send(record, callback);
+    }
+
+    private boolean isOffset(ProducerRecord<byte[], byte[]> record) {
+        return record.topic().equals(offsetsTopic.orElse(null));
+    }
+
+    private Future<RecordMetadata> dispatch(ProducerRecord<byte[], byte[]> record, Callback callback) {
         PendingWrites.Counter write = pending.start(record.topic());
         // A lost offset shows by itself, at the next start.
-        LossDetector detector = isOffset ? null : losses;
+        LossDetector detector = isOffset(record) ? null : losses;
         long sequence = sends.incrementAndGet();
         try {
             return producer.send(record, (metadata, error) -> {
@@ -154,6 +187,7 @@ final class GuardedProducer {
      * version 2, a send and a commit between the two let the commit overtake the record. After a flush there is nothing to overtake.
      */
     private @Nullable Object commit(Method method, Object[] arguments) throws Throwable {
+        grouped.release();
         beforeCommit.run();
         PendingWrites.Counter write = pending.start(offsetsTopic.orElseThrow());
         try {

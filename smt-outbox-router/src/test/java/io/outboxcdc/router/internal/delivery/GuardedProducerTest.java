@@ -26,7 +26,11 @@ class GuardedProducerTest {
     private final MockProducer<byte[], byte[]> kafka =
             new MockProducer<>(false, null, new ByteArraySerializer(), new ByteArraySerializer());
     private final GuardedProducer guarded = new GuardedProducer(
-            kafka, new PendingWrites(), new BatchLimit(16_384, new TopicCatalog()), Optional.empty());
+            kafka,
+            new PendingWrites(),
+            new BatchLimit(16_384, new TopicCatalog()),
+            PartitionGrouping.never(),
+            Optional.empty());
     private final Producer<byte[], byte[]> producer = guarded.proxy(() -> {});
     private final List<Exception> completions = new ArrayList<>();
 
@@ -64,7 +68,11 @@ class GuardedProducerTest {
             }
         };
         Producer<byte[], byte[]> transactional = new GuardedProducer(
-                        kafka, new PendingWrites(), new BatchLimit(16_384, catalog), Optional.of("offsets"))
+                        kafka,
+                        new PendingWrites(),
+                        new BatchLimit(16_384, catalog),
+                        PartitionGrouping.never(),
+                        Optional.of("offsets"))
                 .proxy(() -> {});
 
         for (String topic : List.of("events", "offsets")) {
@@ -78,7 +86,11 @@ class GuardedProducerTest {
     @Test
     void aMethodThatTheGuardDoesNotKnowCannotOvertakeARecord() {
         Producer<byte[], byte[]> transactional = new GuardedProducer(
-                        kafka, new PendingWrites(), new BatchLimit(16_384, new TopicCatalog()), Optional.of("offsets"))
+                        kafka,
+                        new PendingWrites(),
+                        new BatchLimit(16_384, new TopicCatalog()),
+                        PartitionGrouping.never(),
+                        Optional.of("offsets"))
                 .proxy(() -> {});
         Future<RecordMetadata> earlier = send();
 
