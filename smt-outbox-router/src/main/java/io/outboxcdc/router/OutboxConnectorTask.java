@@ -22,9 +22,11 @@ import io.outboxcdc.router.internal.delivery.DeliveryMode;
 import io.outboxcdc.router.internal.delivery.DisabledSafeguards;
 import io.outboxcdc.router.internal.delivery.GuardOption;
 import io.outboxcdc.router.internal.delivery.StreamErrors;
+import io.outboxcdc.router.internal.hold.HoldOptions;
 import io.outboxcdc.router.internal.hold.TaskGate;
 import io.outboxcdc.router.internal.offset.CommitThrottle;
 import io.outboxcdc.router.internal.offset.CommittedOffset;
+import io.outboxcdc.router.internal.offset.EngineOffsets;
 import io.outboxcdc.router.internal.offset.SlotConfirmer;
 import io.outboxcdc.router.internal.topic.TopicCatalog;
 import io.outboxcdc.router.internal.tuning.IdentityRecord;
@@ -41,7 +43,7 @@ import java.util.Optional;
 
 /**
  * The task of {@link OutboxConnector}. Before it reads, it establishes that no event lies between its offset and its slot. It fails
- * with the cause where Debezium's task would skip events or stall. Only Kafka Connect creates and calls it.
+ * with the cause where Debezium's task would skip events or stall. Only Kafka Connect or Debezium's engine creates and calls it.
  */
 public final class OutboxConnectorTask extends PostgresConnectorTask {
 
@@ -52,6 +54,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private final CommitThrottle commits = new CommitThrottle(System::nanoTime);
     private final CommittedOffset committed = new CommittedOffset();
     private volatile Optional<DeliveryGuard> guard = Optional.empty();
+    private volatile Optional<EngineOffsets> engine = Optional.empty();
     private volatile Optional<StreamTuning> tuning = Optional.empty();
     private volatile Optional<SlotConfirmer> confirmer = Optional.empty();
     private volatile Map<String, String> sourcePartition = Map.of();
@@ -98,6 +101,13 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     }
 
     private void installGuard(Map<String, String> config) {
+        engine = EngineOffsets.of(context);
+        if (engine.isPresent() && !GuardOption.isRequired(config)) {
+            // There is no producer to guard.
+            new HoldOptions(config).rejectInEmbeddedEngine();
+            offsetLabels = DeliveryGuard.offsetLabel(false);
+            return;
+        }
         Map<String, Object> labels = DeliveryMode.offsetLabels(this, context);
         guard = DeliveryGuard.install(this, context, config, gate, disabled);
         // Without the guard, a commit can overtake its offset.
@@ -128,11 +138,11 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         }
         PostgresConnectorConfig postgres = (PostgresConnectorConfig) config;
         PostgresPartition partition = offsets.getTheOnlyPartition();
-        ContinuityGuard.Start start =
-                continuity.start(settings, postgres, snapshotter, () -> committed.loaded(storedOffset()), offsetLabels);
+        ContinuityGuard.Start start = continuity.start(
+                settings, postgres, snapshotter, () -> committed.loaded(offsetAtStart()), offsetLabels);
         StreamSettings stream = StreamSettings.of(settings, postgres);
         gate.start(stream, settings.asMap(), start, exactlyOnce);
-        if (continuity.lacksReceipt()) {
+        if (continuity.lacksReceipt() && engine.isEmpty()) {
             disabled.add(Safeguard.KAFKA_RECEIPT, "the task cannot record Kafka's acknowledgements in the database");
         } else {
             disabled.remove(Safeguard.KAFKA_RECEIPT);
@@ -204,6 +214,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         if (exactlyOnce) {
             committed.transactionCommitted().ifPresent(gate::committed);
         }
+        engine.ifPresent(offsets -> offsets.flushed(sourcePartition));
         if (commits.shouldForward()) {
             confirmer.ifPresent(SlotConfirmer::request);
         }
@@ -220,9 +231,13 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         if (exactlyOnce) {
             return committed.latest();
         }
-        Map<String, ?> stored = storedOffset();
+        Map<String, ?> stored = engine.isPresent() ? engine.get().durable() : storedOffset();
         gate.committed(stored);
         return stored;
+    }
+
+    private Map<String, ?> offsetAtStart() {
+        return engine.isPresent() ? engine.get().reload(sourcePartition) : storedOffset();
     }
 
     private Map<String, ?> storedOffset() {

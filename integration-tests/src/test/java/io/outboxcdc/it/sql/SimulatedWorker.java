@@ -73,6 +73,7 @@ final class SimulatedWorker implements AutoCloseable {
                 true,
                 false,
                 false,
+                false,
                 jdbc,
                 table -> table.table().equals("outbox"));
         this.exactlyOnce = exactlyOnce;

@@ -29,6 +29,13 @@ public interface Choice {
         }
     }
 
+    /** The broker that receives the records. */
+    enum Broker implements Choice {
+        KAFKA,
+        RABBITMQ,
+        NATS;
+    }
+
     /** How to handle a row that is not a valid event. */
     enum OnInvalidEvent implements Choice {
         DEAD_LETTER,

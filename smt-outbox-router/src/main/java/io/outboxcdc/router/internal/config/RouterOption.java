@@ -264,6 +264,13 @@ public enum RouterOption {
             "Number of partitions of every event topic. A row that names a partition outside this range"
                     + " becomes a dead letter. Set it with a partition placement: a missing partition otherwise stalls"
                     + " delivery, unless OutboxConnector already knows the topic."),
+    BROKER(
+            "broker",
+            Group.SAFETY,
+            "Broker",
+            OptionKind.text("kafka", Check.oneOf(Choice.Broker.class)),
+            LOW,
+            "The broker whose header and subject rules apply. Set it in Debezium Server."),
     SPAN_CONTEXT(
             "tracing.span.context.field",
             Group.TRACING,

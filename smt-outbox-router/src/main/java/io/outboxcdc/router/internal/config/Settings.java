@@ -30,7 +30,8 @@ public record Settings(
         Optional<Expansion> expansion,
         boolean cloudEvents,
         Optional<String> cloudEventsSource,
-        Optional<String> messagePrefix) {
+        Optional<String> messagePrefix,
+        Choice.Broker broker) {
 
     /** How aggregate types map to topics. An empty {@code allowedTypes} allows all. */
     public record Routing(Pattern regex, String replacement, Set<String> allowedTypes, int maxTopics) {}

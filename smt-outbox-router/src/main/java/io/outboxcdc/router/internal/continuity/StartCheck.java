@@ -120,7 +120,9 @@ record StartCheck(
     }
 
     static ConnectException failure(StreamSettings settings, Fail fail) {
-        String recover = "outboxctl slot recover --connector " + settings.connector();
+        String recover = settings.embedded()
+                ? "the steps in docs/how-to/use-rabbitmq-or-nats.md#recover-a-slot"
+                : "outboxctl slot recover --connector " + settings.connector();
         String repair = switch (fail.code()) {
             case OFFSET_OF_ANOTHER_SERVER -> "Check database.hostname. If this is the right server, run: " + recover;
             case SHARD_CUTOVER_GAP ->

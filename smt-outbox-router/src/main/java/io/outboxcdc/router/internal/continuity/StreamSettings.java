@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
  *
  * @param trustsSlot whether the operator told Debezium to follow the slot wherever it is
  * @param slotMayLead whether the slot can pass the offset without that being a fault
+ * @param embedded whether these are settings for Debezium's embedded engine
  */
 public record StreamSettings(
         String connector,
@@ -23,6 +24,7 @@ public record StreamSettings(
         boolean pgoutput,
         boolean trustsSlot,
         boolean slotMayLead,
+        boolean embedded,
         JdbcConfiguration jdbc,
         Predicate<TableId> captures) {
 
@@ -38,6 +40,7 @@ public record StreamSettings(
                 keyword(config, "plugin.name").equals("pgoutput"),
                 GapRule.trustsSlot(options),
                 GapRule.letsSlotLead(options, hasFlushMode),
+                config.hasKey("offset.storage"),
                 parsed.getJdbcConfig(),
                 parsed.getTableFilters().dataCollectionFilter()::isIncluded);
     }

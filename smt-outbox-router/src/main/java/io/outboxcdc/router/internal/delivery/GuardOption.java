@@ -51,7 +51,7 @@ public final class GuardOption {
                 Objects.requireNonNull(addTo(new ConfigDef()).parse(settings).get(OutputLimits.MAX_REJECTIONS));
     }
 
-    static boolean isRequired(Map<String, String> settings) {
+    public static boolean isRequired(Map<String, String> settings) {
         return addTo(new ConfigDef()).parse(settings).get(NAME) instanceof Boolean explicit
                 ? explicit
                 : Objects.toString(settings.get("exactly.once.support"), "")

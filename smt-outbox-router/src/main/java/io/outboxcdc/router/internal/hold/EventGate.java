@@ -41,7 +41,7 @@ public class EventGate {
     /** With {@code hold}, whether a record may proceed. Otherwise the router drops it, and the task offers it again later. */
     public boolean admits(ConnectRecord<?> record) {
         throw new ConnectException(TaskCode.HOLD_UNSUPPORTED.message(
-                "on.invalid.event=hold needs connector.class=io.outboxcdc.router.OutboxConnector."
+                "on.invalid.event=hold needs connector.class=io.outboxcdc.router.OutboxConnector in Kafka Connect."
                         + " Change the class, or use dead-letter or fail."));
     }
 

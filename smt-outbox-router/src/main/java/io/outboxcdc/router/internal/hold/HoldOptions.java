@@ -67,6 +67,19 @@ public record HoldOptions(Map<String, String> config) {
         return holding().map(this::settings);
     }
 
+    /** The embedded engine applies transforms on other threads, where the task cannot hold their records. */
+    public void rejectInEmbeddedEngine() {
+        if (holding().isPresent()) {
+            throw new ConnectException(
+                    TaskCode.HOLD_UNSUPPORTED.message(
+                            "on.invalid.event=hold needs Kafka Connect. In Debezium Server or the embedded engine, use dead-letter or fail."));
+        }
+    }
+
+    boolean hasOtherBroker() {
+        return routers().stream().anyMatch(prefix -> settings(prefix).broker() != Choice.Broker.KAFKA);
+    }
+
     boolean hasRouter() {
         return !routers().isEmpty();
     }

@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Protects the rows of dead letters under Debezium's own task, where the router has no access to the database. Debezium passes its
+ * Protects the rows of dead letters under Debezium's own task or engine, where the router has no access to the database. Debezium passes its
  * configuration to every provider of signal actions before it streams, so this needs no setting. It provides no action.
  *
  * <p>Every Debezium connector on the class path loads this class, so only {@link Postgres} may refer to the PostgreSQL connector.
@@ -38,6 +38,9 @@ public final class StockTaskLink implements SignalActionProvider {
     /** Weak, because nothing reports the end of a task. */
     private static final Map<Source, WeakReference<CommonConnectorConfig>> TASKS = new ConcurrentHashMap<>();
 
+    /** Without Kafka, nothing scans the dead letters. Each one's row is then recorded, over one connection per source. */
+    private static final Map<Source, KeptRows> WITHOUT_KAFKA = new ConcurrentHashMap<>();
+
     @Override
     public <P extends Partition> Map<String, SignalAction<P>> createActions(
             EventDispatcher<P, ? extends DataCollectionId> dispatcher,
@@ -47,20 +50,31 @@ public final class StockTaskLink implements SignalActionProvider {
                 && new HoldOptions(settings(config).asMap()).hasRouter()) {
             SignalTables.register(settings(config).asMap());
             TASKS.values().removeIf(task -> task.get() == null);
-            TASKS.put(
-                    new Source(config.getLogicalName(), settings(config).getString("database.dbname", "")),
-                    new WeakReference<>(config));
+            Source source = new Source(config.getLogicalName(), settings(config).getString("database.dbname", ""));
+            TASKS.put(source, new WeakReference<>(config));
+            WITHOUT_KAFKA.compute(source, (same, previous) -> {
+                if (previous != null) {
+                    previous.close();
+                }
+                return new HoldOptions(settings(config).asMap()).hasOtherBroker() ? Postgres.open(config) : null;
+            });
             Postgres.write(config, KeptRows::reportLimit);
         }
         return Map.of();
     }
 
-    /** Takes a connection each time, so only for a letter that omits a column. The reported limit covers a snapshot's. */
+    /** With Kafka, takes a connection each time, so only for a letter that omits a column. The reported limit covers a snapshot's. */
     static void keep(ConnectRecord<?> record, Verdict.DeadLetter letter, boolean complete) {
-        if (TASKS.isEmpty() || !KeptRows.isOnlyCopy(letter, complete)) {
+        Source source = new Source(source(record, "name"), source(record, "db"));
+        // The map's lock serializes the engine's threads. Treating the letter as incomplete waits for the commit.
+        KeptRows shared = WITHOUT_KAFKA.computeIfPresent(source, (same, rows) -> {
+            rows.keep(letter, false);
+            return rows;
+        });
+        if (shared != null || !KeptRows.isOnlyCopy(letter, complete)) {
             return;
         }
-        WeakReference<CommonConnectorConfig> task = TASKS.get(new Source(source(record, "name"), source(record, "db")));
+        WeakReference<CommonConnectorConfig> task = TASKS.get(source);
         CommonConnectorConfig config = task == null ? null : task.get();
         if (config != null) {
             Postgres.write(config, rows -> rows.keep(letter, complete));
@@ -76,13 +90,17 @@ public final class StockTaskLink implements SignalActionProvider {
     }
 
     private static final class Postgres {
-        static void write(CommonConnectorConfig config, Consumer<KeptRows> change) {
+        static KeptRows open(CommonConnectorConfig config) {
             Configuration settings = settings(config);
-            KeptRows rows = new KeptRows(
+            return new KeptRows(
                     StreamSettings.of(settings, (PostgresConnectorConfig) config),
                     new HoldOptions(settings.asMap()),
                     new DatabaseRetry(Optional.empty()),
                     new DisabledSafeguards());
+        }
+
+        static void write(CommonConnectorConfig config, Consumer<KeptRows> change) {
+            KeptRows rows = open(config);
             try {
                 change.accept(rows);
             } finally {

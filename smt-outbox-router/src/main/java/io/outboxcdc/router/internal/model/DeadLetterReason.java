@@ -41,6 +41,10 @@ public enum DeadLetterReason {
     HEADERS_NOT_JSON("The headers column is not valid JSON.", "Fix the writer, or use a jsonb column."),
     HEADERS_NOT_OBJECT(
             "The headers column is neither a JSON object nor null.", "Write an object such as {\"tenant\":\"a\"}."),
+    HEADERS_UNSUPPORTED(
+            "RabbitMQ or NATS cannot carry the headers.",
+            "Keep them within 48,000 bytes. Use names of up to 255 bytes for RabbitMQ, and of printable ASCII without"
+                    + " spaces or colons for NATS."),
     PARTITION_INVALID(
             "The partition is negative, not below topic.partitions, or missing from the topic.",
             "Write an existing partition or NULL. After adding partitions, raise topic.partitions."),

@@ -58,7 +58,7 @@ public record DeadLetterRecord(
             key = limits.ofTopic().compacted() ? UUID.randomUUID().toString() : null;
             keySchema = key == null ? null : Schema.STRING_SCHEMA;
         }
-        Headers headers = headers(letter, maxBytes);
+        Headers headers = new BrokerMessages(settings.broker()).letterHeaders(headers(letter, maxBytes));
         long taken = RecordSize.of(headers) + RecordSize.of(key);
         Map<String, String> members = members(event, maxBytes - taken);
         return new DeadLetterRecord(

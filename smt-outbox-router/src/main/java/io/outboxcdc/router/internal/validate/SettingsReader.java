@@ -130,7 +130,8 @@ public final class SettingsReader {
                 expansion(),
                 cloudEvents,
                 text(RouterOption.CLOUDEVENTS_SOURCE),
-                text(RouterOption.MESSAGE_PREFIX));
+                text(RouterOption.MESSAGE_PREFIX),
+                Choice.parse(Choice.Broker.class, required(RouterOption.BROKER)));
     }
 
     private Optional<Settings.Expansion> expansion() {
