@@ -11,6 +11,7 @@
 --   outbox.replication       as in 10_roles.sql; off needs no slot, unless one is already registered
 --   outbox.slot_name         outbox (default)
 --   outbox.publication_name  outbox (default)
+--   outbox.server_offsets    off (default); on creates the offset table for Debezium Server
 
 -- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
@@ -68,6 +69,30 @@ BEGIN
     END LOOP;
 END
 $register$;
+
+DO $offsets$
+DECLARE
+    wanted constant text := coalesce(nullif(current_setting('outbox.server_offsets', true), ''), 'off');
+BEGIN
+    IF lower(wanted) NOT IN ('on', 'off') THEN
+        RAISE EXCEPTION 'setting outbox.server_offsets is "%"', wanted
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Use on or off.';
+    ELSIF lower(wanted) = 'on' THEN
+        -- Debezium's JDBC store rewrites the whole table, so each pipeline needs its own.
+        CREATE TABLE IF NOT EXISTS public.outbox_server_offset (
+            id                text      PRIMARY KEY,
+            offset_key        text,
+            offset_val        text,
+            record_insert_ts  timestamp NOT NULL,
+            record_insert_seq int       NOT NULL
+        );
+        -- This also fails if an application's table has the name.
+        COMMENT ON COLUMN public.outbox_server_offset.offset_val IS 'How far Debezium Server has delivered.';
+        CALL public.outbox_adopt(ARRAY['public.outbox_server_offset'], '{}');
+        GRANT SELECT, INSERT, DELETE ON public.outbox_server_offset TO outbox_cdc;
+    END IF;
+END
+$offsets$;
 
 GRANT SELECT ON public.outbox_slot TO outbox_cdc, outbox_monitor;
 GRANT INSERT ON public.outbox TO outbox_writer;

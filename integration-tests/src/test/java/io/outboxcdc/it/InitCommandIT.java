@@ -59,6 +59,21 @@ class InitCommandIT {
         assertThat(worker).content().doesNotContain("exactly.once.source.support=enabled");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"nats", "rabbitmq"})
+    void anotherBrokerNeedsNeitherKafkaNorConnect(String broker, @TempDir Path folder) throws Exception {
+        assertThat(init(folder, "--name=billing", "--broker=" + broker)).isZero();
+
+        assertThat(folder)
+                .isDirectoryContaining("glob:**/" + broker + "-*.json")
+                .isDirectoryNotContaining("glob:**/connect*");
+        assertThat(folder.resolve("application.properties"))
+                .content()
+                .contains("outbox.broker=" + broker, "table.name=public.outbox_server_offset")
+                .doesNotContain("producer.", "topic.creation.", "${env:", "exactly.once");
+        assertThat(folder.resolve("slot-monitor.properties")).content().doesNotContain("connect", "audit");
+    }
+
     @Test
     void editedFilesAreOverwrittenOnlyWithForce(@TempDir Path folder) throws Exception {
         init(folder, "--name=billing");
@@ -109,6 +124,9 @@ class InitCommandIT {
                 "--name=a --shards=0",
                 "--name=a --shards=65",
                 "--name=a --format=xml",
+                "--name=a --broker=mqtt",
+                "--name=a --broker=nats --strict-order",
+                "--name=a --broker=rabbitmq --shards=2",
                 "--name=a --compression=zip",
                 "--name=a --table=o'x",
                 "--name=a --schema=s --table=t.o",

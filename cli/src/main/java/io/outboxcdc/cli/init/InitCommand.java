@@ -62,6 +62,12 @@ public final class InitCommand implements Callable<Integer> {
     private String inboxTable = "inbox";
 
     @Option(
+            names = "--broker",
+            paramLabel = "BROKER",
+            description = "kafka (default), or rabbitmq or nats (JetStream), which use Debezium Server.")
+    private Broker broker = Broker.KAFKA;
+
+    @Option(
             names = "--format",
             paramLabel = "FORMAT",
             converter = EventFormat.Converter.class,
@@ -106,8 +112,15 @@ public final class InitCommand implements Callable<Integer> {
         if (shards != null && (shards < 1 || shards > Shard.MAX_COUNT)) {
             throw UsageError.of(command, "--shards is " + shards + "; it must be from 1 to " + Shard.MAX_COUNT + ".");
         }
-        PipelineFiles pipeline =
-                new PipelineFiles(names(), format, compression, atLeastOnce, strictOrder, Optional.ofNullable(shards));
+        rejectKafkaOptions();
+        PipelineFiles pipeline = new PipelineFiles(
+                names(),
+                broker,
+                format,
+                compression,
+                atLeastOnce || broker != Broker.KAFKA,
+                strictOrder,
+                Optional.ofNullable(shards));
         KubernetesFiles manifests = null;
         try {
             Map<String, String> files = pipeline.render(Invocation.home());
@@ -129,7 +142,9 @@ public final class InitCommand implements Callable<Integer> {
                             + "). Check that it is a writable folder.",
                     e);
         }
-        if (manifests == null) {
+        if (broker != Broker.KAFKA) {
+            command.commandLine().getOut().print(new DebeziumServerFiles(pipeline.names(), broker).nextSteps(folder));
+        } else if (manifests == null) {
             printNextSteps(pipeline);
         } else {
             command.commandLine().getOut().println(manifests.nextSteps(folder));
@@ -140,6 +155,14 @@ public final class InitCommand implements Callable<Integer> {
                     .println("To change the shards of a running pipeline, follow docs/how-to/scale-out.md instead.");
         }
         return 0;
+    }
+
+    private void rejectKafkaOptions() {
+        for (String option : List.of("--strict-order", "--shards", "--compression", "--kubernetes")) {
+            if (broker != Broker.KAFKA && command.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw UsageError.of(command, option + " needs Kafka Connect. Omit it with --broker " + broker + ".");
+            }
+        }
     }
 
     private PipelineNames names() {

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 /** The files of one pipeline, derived from the shipped scripts and connector configurations. They contain no secrets. */
 record PipelineFiles(
         PipelineNames names,
+        Broker broker,
         EventFormat format,
         Compression compression,
         boolean atLeastOnce,
@@ -40,12 +41,19 @@ record PipelineFiles(
         Map<String, String> files = new LinkedHashMap<>();
         scripts.texts().forEach((name, text) -> files.put("sql/" + name, text));
         SqlScripts.migrations().named(names).texts().forEach((name, text) -> files.put("sql/" + name, text));
-        for (Shard shard : shards()) {
-            files.put(shard.connector("connector") + ".json", connector(home, shard));
+        if (broker == Broker.KAFKA) {
+            for (Shard shard : shards()) {
+                files.put(
+                        shard.connector("connector") + ".json",
+                        connector(home, shard).toPrettyString() + "\n");
+            }
+            files.put(ServerFiles.WORKER, ServerFiles.worker(home, atLeastOnce));
+        } else {
+            files.putAll(new DebeziumServerFiles(names, broker).render(connector(home, shards().get(0))));
         }
         files.put(MONITOR, monitor());
         files.put(SchemaFile.NAME, new SchemaFile(names, sqlSettings()).text());
-        files.put(ServerFiles.WORKER, ServerFiles.worker(home, atLeastOnce));
+
         files.put(ServerFiles.POSTGRES, ServerFiles.postgres(shards().size()));
         return files;
     }
@@ -58,6 +66,9 @@ record PipelineFiles(
         Map<String, String> settings = new TreeMap<>();
         if (format == EventFormat.BYTES) {
             settings.put("outbox.payload_type", "bytea");
+        }
+        if (broker != Broker.KAFKA) {
+            settings.put("outbox.server_offsets", "on");
         }
         shardCount.ifPresent(count -> settings.put("outbox.shards", count.toString()));
         return settings;
@@ -72,7 +83,7 @@ record PipelineFiles(
         return new Shard(names.slot(), 1, shardCount.orElse(1)).all();
     }
 
-    private String connector(Path home, Shard shard) throws IOException {
+    private ObjectNode connector(Path home, Shard shard) throws IOException {
         Path template = home.resolve("connector-configs")
                 .resolve(atLeastOnce ? "outbox-connector-at-least-once.json" : "outbox-connector.json");
         ObjectNode config = JSON.createObjectNode().put("name", shard.connector(names.name()));
@@ -97,7 +108,7 @@ record PipelineFiles(
             // The default is topic.prefix, which differs between shards.
             config.put(ROUTER + "cloudevents.source", "/" + names.name());
         }
-        return config.toPrettyString() + "\n";
+        return config;
     }
 
     /** Renames topics, topic patterns and environment variables. */
@@ -119,9 +130,6 @@ record PipelineFiles(
                 database.%1$s.slots=%4$s
                 %5$s
 
-                # Compares new rows with Kafka: docs/how-to/audit-delivery.md
-                database.%1$s.audit.enabled=on
-
                 # The monitor deletes expired events if %2$sMAINTENANCE_PASSWORD is set.
                 # outboxctl schema apply --set-passwords creates the login, as does:
                 #   CREATE ROLE %8$s LOGIN IN ROLE %9$s;
@@ -129,11 +137,7 @@ record PipelineFiles(
                 database.%1$s.upkeep.password=${env:%2$sMAINTENANCE_PASSWORD:-}
                 database.%1$s.upkeep.tables=%6$s
                 database.%1$s.upkeep.inbox.table=%7$s
-
-                connect.clusters=main
-                connect.main.url=${env:CONNECT_URL}
-                connect.main.kafka.bootstrap.servers=${env:KAFKA_BOOTSTRAP_SERVERS}
-                """.formatted(
+                %10$s""".formatted(
                         names.name(),
                         variablePrefix(),
                         names.role("monitor"),
@@ -142,15 +146,26 @@ record PipelineFiles(
                         names.outbox(),
                         names.inbox(),
                         names.role("maintenance"),
-                        names.role("owner"));
+                        names.role("owner"),
+                        broker == Broker.KAFKA ? monitoredKafka() : "");
+    }
+
+    private String monitoredKafka() {
+        return """
+
+                # Compares new rows with Kafka: docs/how-to/audit-delivery.md
+                database.%s.audit.enabled=on
+
+                connect.clusters=main
+                connect.main.url=${env:CONNECT_URL}
+                connect.main.kafka.bootstrap.servers=${env:KAFKA_BOOTSTRAP_SERVERS}
+                """.formatted(names.name());
     }
 
     private String monitoredSlot(Shard shard) {
         String key = "database." + names.name() + ".slot." + shard.slot();
-        return String.join(
-                "\n",
-                key + ".connector=main/" + shard.connector(names.name()),
-                key + ".publication=" + shard.slot(),
-                key + ".table=" + names.outbox());
+        String connector =
+                broker == Broker.KAFKA ? key + ".connector=main/" + shard.connector(names.name()) + "\n" : "";
+        return connector + key + ".publication=" + shard.slot() + "\n" + key + ".table=" + names.outbox();
     }
 }

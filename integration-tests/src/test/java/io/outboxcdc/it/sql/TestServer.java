@@ -57,6 +57,9 @@ public final class TestServer implements AutoCloseable {
         Map<String, String> all = new HashMap<>(SETTINGS);
         all.putAll(settings);
         all.forEach(builder::setServerConfig);
+        if (all.containsKey("port")) {
+            builder.setPort(Integer.parseInt(all.get("port")));
+        }
         initdb.forEach(builder::setLocaleConfig);
         return new TestServer(EmbeddedServer.start(builder), data);
     }
