@@ -7,6 +7,7 @@ import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.internal.state.DebeziumServerAdvice;
 import io.outboxcdc.admin.internal.state.Failover;
 import io.outboxcdc.admin.internal.state.Forecast;
 import io.outboxcdc.admin.internal.state.Mismatch.Skipped;
@@ -40,7 +41,7 @@ final class SlotDetails {
 
     String of(AlertRule rule, Map<String, String> labels, boolean over) {
         return slots(labels)
-                .map(slot -> over ? missed(rule) + "Now: " + state(slot) : found(rule, slot))
+                .map(slot -> over ? missed(rule, slot) + "Now: " + state(slot) : found(rule, slot))
                 .collect(Collectors.joining());
     }
 
@@ -58,11 +59,13 @@ final class SlotDetails {
     }
 
     /** After some faults a slot is well again, and events are missing all the same. */
-    private static String missed(AlertRule rule) {
+    private static String missed(AlertRule rule, SlotStatus slot) {
         return switch (rule) {
             case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, OFFSET_AHEAD, PUBLICATION_BROKEN ->
-                "Events may be missing, including some from before this alert. Run outboxctl verify without --since"
-                        + " and replay the lost events. Add --at-least-once if events were already replayed.\n";
+                slot.observation().usesDebeziumServer()
+                        ? "Events may be missing unless they were replayed. " + DebeziumServerAdvice.RECOVER + "\n"
+                        : "Events may be missing, including some from before this alert. Run outboxctl verify without --since"
+                                + " and replay the lost events. Add --at-least-once if events were already replayed.\n";
             default -> "";
         };
     }
@@ -71,13 +74,16 @@ final class SlotDetails {
         List<String> sentences = new ArrayList<>();
         for (Metric metric : rule.metrics()) {
             Measurement.ofSlot(measurements, metric, slot.expected())
-                    .flatMap(value -> figure(metric, value, slot.finding().state()))
+                    .flatMap(value -> figure(metric, value, slot))
                     .ifPresent(sentences::add);
         }
         if (rule.metrics().contains(Metric.SKIPPED_BYTES) && slot.finding().state() != SlotState.OFFSET_AHEAD) {
             slot.observation().mismatch().skipped().map(Skipped::describe).ifPresent(sentences::add);
         }
-        if (rule.metrics().contains(Metric.OWES_EVENTS)) {
+        if (rule.metrics().contains(Metric.OWES_EVENTS) && slot.observation().usesDebeziumServer()) {
+            sentences.add(
+                    "The slot may have skipped events, and retention is suspended. " + DebeziumServerAdvice.RECOVER);
+        } else if (rule.metrics().contains(Metric.OWES_EVENTS)) {
             sentences.add(
                     "The slot may have skipped events, and retention is suspended. Run outboxctl verify, and replay lost"
                             + " events with outboxctl slot recreate "
@@ -128,15 +134,17 @@ final class SlotDetails {
     }
 
     /** Of what neither the state nor the forecast speaks. */
-    private static Optional<String> figure(Metric metric, double value, SlotState state) {
+    private static Optional<String> figure(Metric metric, double value, SlotStatus slot) {
         return switch (metric) {
             case DEAD_LETTERS_RECENTLY ->
                 Optional.of(Words.count(Math.round(value), "row") + " in the last ten minutes"
-                        + (FLOWING.contains(state) ? "; other rows flow." : ".")
+                        + (FLOWING.contains(slot.finding().state()) ? "; other rows flow." : ".")
                         + " outboxctl deadletters list shows the reasons.");
             case DEAD_LETTERS_UNRESOLVED ->
-                Optional.of(Words.count(Math.round(value), "letter")
-                        + " to redrive or discard. Run outboxctl deadletters list.");
+                Optional.of(Words.count(Math.round(value), "letter") + " to redrive or discard. "
+                        + (slot.observation().usesDebeziumServer()
+                                ? DebeziumServerAdvice.REDRIVE
+                                : "Run outboxctl deadletters list."));
             case HELD_AGGREGATES ->
                 Optional.of(Words.count(Math.round(value), "held aggregate") + ". Run outboxctl deadletters list.");
             case HEARTBEAT_OVERDUE_SECONDS -> Optional.of("The next heartbeat is " + Words.duration(value) + " late.");

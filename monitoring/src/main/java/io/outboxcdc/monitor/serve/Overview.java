@@ -51,9 +51,12 @@ record Overview(View view) {
                         ? "curl -X PUT \"${CONNECT_URL%/}" + ConnectClient.path(name.orElseThrow()) + "/resume\""
                         : "outboxctl doctor";
         };
+        boolean needsKafka = command.matches("outboxctl (deadletters|slot recover|doctor).*");
         return concerned(alert)
                 .findFirst()
-                .map(found -> CommandHints.of(found.expected()).complete(command))
+                .map(found -> CommandHints.of(found.expected())
+                        .complete(
+                                needsKafka && found.observation().usesDebeziumServer() ? "outboxctl status" : command))
                 .orElse(command);
     }
 

@@ -1,7 +1,9 @@
 package io.outboxcdc.admin.internal.health;
 
 import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.state.Backlog;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.DebeziumServerAdvice;
 import io.outboxcdc.admin.internal.state.GroupLag;
 import io.outboxcdc.admin.internal.state.HeldCount;
 import io.outboxcdc.admin.internal.state.Observation;
@@ -67,7 +69,12 @@ public record Stage(String name, Health health, String detail) {
             if (sample.connector().isEmpty()) {
                 return stalled
                         ? new Stage("Connector", FAILING, "not delivering")
-                        : new Stage("Connector", NOT_MONITORED, "no Connect URL");
+                        : new Stage(
+                                "Connector",
+                                NOT_MONITORED,
+                                sample.usesDebeziumServer()
+                                        ? "Debezium Server, observed through its slot"
+                                        : "no Connect URL");
             }
             return new Stage(
                     "Connector",
@@ -121,6 +128,12 @@ public record Stage(String name, Health health, String detail) {
 
     /** The count of unresolved dead letters is empty if Kafka is not configured. */
     public static Stage topics(Observation sample, Optional<Reading<Long>> deadLetters) {
+        if (sample.usesDebeziumServer()) {
+            Stage stage = counted("Topics", deadLetters.orElse(Backlog.NOT_COUNTED), "unresolved dead letter");
+            return stage.health == DEGRADED
+                    ? new Stage(stage.name, DEGRADED, stage.detail + ". " + DebeziumServerAdvice.REDRIVE)
+                    : stage;
+        }
         return sample.kafka()
                 .flatMap(Reading::reason)
                 .map(reason -> new Stage("Topics", FAILING, reason))

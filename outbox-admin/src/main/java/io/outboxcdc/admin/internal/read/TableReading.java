@@ -2,6 +2,7 @@ package io.outboxcdc.admin.internal.read;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.InsertCount;
 import io.outboxcdc.admin.internal.state.OutboxFacts;
 import io.outboxcdc.admin.internal.state.OutboxFacts.Partition;
@@ -50,7 +51,12 @@ final class TableReading {
                 all.stream()
                         .flatMap(facts -> facts.inserts().stream())
                         .reduce((one, other) -> new InsertCount(one.rows() + other.rows(), other.millis())),
-                all.stream().flatMap(facts -> facts.findings().stream()).toList());
+                all.stream().flatMap(facts -> facts.findings().stream()).toList(),
+                first.serverOffsets());
+    }
+
+    static boolean hasServerOffsets(Connection connection, TableId outbox) throws SQLException {
+        return Sql.exists(connection, Sql.related(outbox, "server_offset"), "offset_val");
     }
 
     private OutboxFacts read(TableName name) throws SQLException {
@@ -82,7 +88,8 @@ final class TableReading {
                 ahead,
                 ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(name),
                 Optional.of(new InsertCount(inserted, System.currentTimeMillis())),
-                TableFindings.read(connection, new TableId(name.schema(), name.table()), slot));
+                TableFindings.read(connection, new TableId(name.schema(), name.table()), slot),
+                hasServerOffsets(connection, new TableId(name.schema(), name.table())));
     }
 
     private OptionalDouble ahead(String table) throws SQLException {

@@ -131,7 +131,9 @@ public final class UnresolvedCounts implements AutoCloseable {
 
     private Backlog backlog(String key, boolean withKafka) {
         return new Backlog(
-                withKafka ? Optional.of(lettersByPipeline.getOrDefault(key, Backlog.NOT_COUNTED)) : Optional.empty(),
+                withKafka
+                        ? Optional.of(lettersByPipeline.getOrDefault(key, Backlog.NOT_COUNTED))
+                        : Optional.ofNullable(lettersByPipeline.get(key)),
                 parkedByPipeline.getOrDefault(key, Backlog.NOT_COUNTED),
                 heldByPipeline.getOrDefault(key, Reading.known(HeldCount.NONE)));
     }
@@ -163,6 +165,9 @@ public final class UnresolvedCounts implements AutoCloseable {
         }
         for (ExpectedSlot slot : database.slots()) {
             PublicationFacts facts = bySlot.get(slot.slot());
+            if (slot.connector().isEmpty() && countKeptRows(slot)) {
+                continue;
+            }
             // A connector names its dead-letter topics, so its configuration must be known.
             if (facts != null
                     && !kafka.apply(slot).isEmpty()
@@ -176,6 +181,23 @@ public final class UnresolvedCounts implements AutoCloseable {
                                         .flatMap(count -> count)));
             }
         }
+    }
+
+    /** With Debezium Server, the kept rows stand for the dead letters. Returns false for other pipelines. */
+    private boolean countKeptRows(ExpectedSlot slot) {
+        TableId outbox = slot.tableId();
+        if (!connection
+                .attempt(open -> TableReading.hasServerOffsets(open, outbox))
+                .value()
+                .orElse(false)) {
+            return false;
+        }
+        String query = "SELECT count(*) FROM " + Sql.related(outbox, "kept_row").sql();
+        Reading<Long> count =
+                connection.attempt(open -> Long.valueOf(Sql.texts(open, query).get(0)));
+        count.value().ifPresent(rows -> letters.put(slot.slot(), Map.of("UNKNOWN", rows)));
+        lettersByPipeline.put(slot.key(), logged("dead letters of slot " + slot.slot(), count));
+        return true;
     }
 
     /** The total of all shards is reported under the first one, as with dead letters. */

@@ -112,7 +112,7 @@ final class ConnectorCauses {
         return sample.heartbeatsArrive()
                 ? "its heartbeats reach Kafka, but its position does not advance: either heartbeat.action.query fails,"
                         + " or an event topic rejects writes"
-                : "the changes it received have not reached Kafka";
+                : "the changes it received have not reached " + (sample.usesDebeziumServer() ? "the broker" : "Kafka");
     }
 
     static String readsAnother(Observation sample) {

@@ -159,6 +159,15 @@ public record Observation(
                         .anyMatch(CatalogTable::ofRelay);
     }
 
+    /** Whether the outbox is set up for Debezium Server, and no Connect cluster is named for the slot. */
+    public boolean usesDebeziumServer() {
+        return connector().isEmpty()
+                && server().value()
+                        .map(facts -> facts.outboxes().get(expected().slot()))
+                        .filter(OutboxFacts::serverOffsets)
+                        .isPresent();
+    }
+
     /** Why a RUNNING task does not read yet, if the database shows it. */
     public Optional<String> waitReason() {
         if (waitsForDecoding()) {

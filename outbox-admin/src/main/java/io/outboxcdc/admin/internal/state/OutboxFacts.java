@@ -13,6 +13,7 @@ import java.util.OptionalDouble;
  * @param aheadSeconds until inserts find no partition; empty if they always do
  * @param makeAheadSeconds how far ahead maintenance creates partitions
  * @param findings about partitioning and retention
+ * @param serverOffsets whether it has an offset table for Debezium Server
  */
 public record OutboxFacts(
         long estimatedRows,
@@ -21,7 +22,8 @@ public record OutboxFacts(
         OptionalDouble aheadSeconds,
         double makeAheadSeconds,
         Optional<InsertCount> inserts,
-        List<Finding> findings) {
+        List<Finding> findings,
+        boolean serverOffsets) {
 
     /** {@code bounds} is the output of {@code pg_get_expr}. */
     public record Partition(String name, String bounds) {}

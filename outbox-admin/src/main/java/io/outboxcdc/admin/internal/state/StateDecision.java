@@ -42,6 +42,11 @@ public final class StateDecision {
     }
 
     public StateFinding of(Observation sample) {
+        StateFinding finding = decide(sample);
+        return sample.usesDebeziumServer() ? DebeziumServerAdvice.adapt(finding, sample) : finding;
+    }
+
+    private StateFinding decide(Observation sample) {
         if (sample.server() instanceof Reading.Unknown<ServerFacts> unknown) {
             return new StateFinding(
                     SlotState.UNKNOWN,

@@ -274,13 +274,15 @@ public final class SampleBuilder {
     public SampleBuilder partitions(OutboxFacts.Partition... partitions) {
         outboxes = Map.of(
                 "outbox",
-                new OutboxFacts(0, 0, List.of(partitions), OptionalDouble.empty(), 1, Optional.empty(), List.of()));
+                new OutboxFacts(
+                        0, 0, List.of(partitions), OptionalDouble.empty(), 1, Optional.empty(), List.of(), false));
         return this;
     }
 
     public SampleBuilder partitionsAhead(double ratio) {
         outboxes = Map.of(
-                "outbox", new OutboxFacts(0, 0, List.of(), OptionalDouble.of(ratio), 1, Optional.empty(), List.of()));
+                "outbox",
+                new OutboxFacts(0, 0, List.of(), OptionalDouble.of(ratio), 1, Optional.empty(), List.of(), false));
         return this;
     }
 
