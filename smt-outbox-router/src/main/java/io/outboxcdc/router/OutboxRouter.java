@@ -16,6 +16,7 @@ import io.outboxcdc.router.internal.metrics.LocalCounts;
 import io.outboxcdc.router.internal.metrics.RouterMetric;
 import io.outboxcdc.router.internal.output.Output;
 import io.outboxcdc.router.internal.output.RejectedException;
+import io.outboxcdc.router.internal.route.BrokerMessages;
 import io.outboxcdc.router.internal.route.DeadLetterRecord;
 import io.outboxcdc.router.internal.route.EventRules;
 import io.outboxcdc.router.internal.route.Verdict;
@@ -138,7 +139,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         Verdict verdict;
         R routed = record;
         try {
-            verdict = current.rules.evaluate(event);
+            verdict = new BrokerMessages(current.settings.broker()).adapt(event, current.rules.evaluate(event));
             if (verdict instanceof Verdict.Publish publish) {
                 routed = eventRecord(record, publish);
             }
