@@ -81,6 +81,19 @@ class ConverterMatrixTest {
     }
 
     @Test
+    void aByteaIdIsReadable() {
+        SourceRecord row = aRow().with("id", Schema.BYTES_SCHEMA, ByteBuffer.wrap(new byte[] {0, -1}))
+                .record();
+        ChainUnderTest chain = new ChainUnderTest();
+        assertThat(ChainUnderTest.text(RouterUnderTest.header(chain.build().apply(row), "id")))
+                .isEqualTo("\\x00ff");
+
+        chain.header = ChainUnderTest.headerConverter("storage.SimpleHeaderConverter");
+        assertThat(ChainUnderTest.text(RouterUnderTest.header(chain.build().apply(row), "id")))
+                .isEqualTo("AP8=");
+    }
+
+    @Test
     void lettersAreWholeWithEveryCombinationOfConverters() throws IOException {
         List<Converter> keys =
                 converters().map(plugin -> converter(plugin, true)).toList();

@@ -7,6 +7,7 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.data.Values;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ final class OutboxRow {
     private String operation = "c";
     private String table = "outbox";
     private boolean withSource = true;
+    private @Nullable Struct binlog;
     private long capturedAt = CAPTURED_AT;
 
     private OutboxRow() {}
@@ -109,6 +111,18 @@ final class OutboxRow {
         return this;
     }
 
+    /** A row of the MySQL database {@code shop-eu}. */
+    OutboxRow inBinlog(String file, long offset, int row) {
+        Map<String, Object> fields = Map.of(
+                "name", "my", "db", "shop-eu", "table", table, "gtid", "0-1-9", "file", file, "pos", offset, "row",
+                row);
+        SchemaBuilder schema = SchemaBuilder.struct();
+        fields.forEach((name, value) -> schema.field(name, Values.inferSchema(value)));
+        binlog = new Struct(schema.build());
+        fields.forEach(binlog::put);
+        return this;
+    }
+
     OutboxRow withoutSource() {
         withSource = false;
         return this;
@@ -135,7 +149,7 @@ final class OutboxRow {
                 .name("pg.public." + table + ".Envelope")
                 .field("before", rowSchema)
                 .field("after", rowSchema)
-                .field("source", SOURCE)
+                .field("source", binlog == null ? SOURCE : binlog.schema())
                 .field("op", Schema.STRING_SCHEMA)
                 .field("ts_ms", Schema.OPTIONAL_INT64_SCHEMA)
                 .build();
@@ -146,7 +160,9 @@ final class OutboxRow {
         if (!operation.equals("d") && !operation.equals("t")) {
             change.put("after", row);
         }
-        if (withSource) {
+        if (binlog != null) {
+            change.put("source", binlog);
+        } else if (withSource) {
             change.put(
                     "source",
                     new Struct(SOURCE)

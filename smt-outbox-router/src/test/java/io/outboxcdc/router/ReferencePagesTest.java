@@ -165,7 +165,8 @@ class ReferencePagesTest {
                 | `outbox.error.column` | the invalid column, if any |
                 | `id` | the event's id, if there is one |
                 | `outbox.source.lsn` | the WAL position, such as `0/16B3748` |
-                | `outbox.source.tx` | the transaction id |
+                | `outbox.source.binlog` | on MySQL and MariaDB, `file:position:row`, except in a snapshot |
+                | `outbox.source.tx` | the transaction id or GTID |
 
                 ## Errors after the router
 

@@ -32,6 +32,13 @@ public final class Check implements ConfigDef.Validator {
             value -> !value.isBlank() && !HeaderNames.isReserved(value) && !HeaderNames.isTrace(value));
     static final Check URI_REFERENCE =
             text("a URI reference such as /shop or https://shop.example/orders", value -> isUri(value, false));
+
+    /** RFC 2045: a type, a subtype, and parameters. */
+    public static final Check MEDIA_TYPE = text(
+            "a media type such as application/json",
+            Pattern.compile("[\\w!#$&^.+-]+/[\\w!#$&^.+-]+(\\s*;\\s*[\\w!#$&^.+-]+=([\\w!#$&^.+-]+|\"[^\"]*\"))*")
+                    .asMatchPredicate());
+
     static final Check PREFIX = text("a prefix that is not blank", value -> !value.isBlank());
     static final Check BYTES = new Check("a number of bytes, 1 or more", value -> ((Integer) value) >= 1);
     static final Check COUNT = new Check("an integer, 1 or more", value -> ((Integer) value) >= 1);

@@ -204,6 +204,13 @@ public enum RouterOption {
             OptionKind.text(Check.URI_REFERENCE),
             LOW,
             "Value of ce_source. By default a slash followed by the connector's topic.prefix."),
+    CLOUDEVENTS_CONTENT_TYPE(
+            "cloudevents.content.type",
+            Group.EVENTS,
+            "CloudEvents content type",
+            OptionKind.text(Check.MEDIA_TYPE),
+            LOW,
+            "Value of content-type for rows without datacontenttype. By default the column's type decides; text and MariaDB's JSON have none."),
     MESSAGE_PREFIX(
             "message.prefix",
             Group.EVENTS,

@@ -30,6 +30,7 @@ public record Settings(
         Optional<Expansion> expansion,
         boolean cloudEvents,
         Optional<String> cloudEventsSource,
+        Optional<String> cloudEventsContentType,
         Optional<String> messagePrefix,
         Choice.Broker broker) {
 

@@ -28,6 +28,9 @@ public final class Envelope {
     private final @Nullable Column sourceTable;
     private final @Nullable Column sourceLsn;
     private final @Nullable Column sourceTransaction;
+    private final @Nullable Column binlogFile;
+    private final @Nullable Column binlogOffset;
+    private final @Nullable Column binlogRow;
     private final Optional<TableName> nameInSchema;
     private final boolean message;
     private volatile @Nullable OutboxTable outbox;
@@ -52,10 +55,14 @@ public final class Envelope {
         sourceName = column(position, "name");
         sourceTime = column(position, "ts_ms");
         sourceSequence = column(position, "sequence");
-        sourceSchema = column(position, "schema");
+        binlogFile = column(position, "file");
+        binlogOffset = column(position, "pos");
+        binlogRow = column(position, "row");
+        // MySQL has no schemas: the database qualifies a table.
+        sourceSchema = column(position, isBinlog() ? "db" : "schema");
         sourceTable = column(position, "table");
         sourceLsn = column(position, "lsn");
-        sourceTransaction = column(position, "txId");
+        sourceTransaction = column(position, isBinlog() ? "gtid" : "txId");
         message = MessageReader.isMessage(schema);
         nameInSchema = message
                 ? Optional.empty()
@@ -120,9 +127,27 @@ public final class Envelope {
                 position != null && sourceLsn != null && sourceLsn.of(position) instanceof Long lsn
                         ? Optional.of(String.format("%X/%X", lsn >>> 32, lsn & 0xFFFF_FFFFL))
                         : Optional.empty(),
-                position != null && sourceTransaction != null && sourceTransaction.of(position) instanceof Number id
-                        ? Optional.of(id.toString())
-                        : Optional.empty());
+                position == null || sourceTransaction == null
+                        ? Optional.empty()
+                        : Optional.ofNullable(sourceTransaction.of(position)).map(Object::toString));
+    }
+
+    /** Whether the changes come from MySQL or MariaDB. */
+    boolean isBinlog() {
+        return binlogFile != null;
+    }
+
+    /** Also empty for the rows of a snapshot, which all report the position where streaming starts. */
+    Optional<BinlogPosition> binlog(Struct change) {
+        Struct position = source(change);
+        return position != null
+                        && binlogOffset != null
+                        && binlogRow != null
+                        && !operation(change).equals("r")
+                        && binlogOffset.of(position) instanceof Long offset
+                        && binlogRow.of(position) instanceof Integer row
+                ? sourceText(binlogFile, change).map(file -> new BinlogPosition(file, offset, row))
+                : Optional.empty();
     }
 
     /** Resolves the outbox's columns from the first row, and reuses them for all rows of this schema. */

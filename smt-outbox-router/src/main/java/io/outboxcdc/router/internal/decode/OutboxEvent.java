@@ -1,5 +1,8 @@
 package io.outboxcdc.router.internal.decode;
 
+import io.outboxcdc.router.internal.model.BinaryText;
+import org.apache.kafka.connect.data.Decimal;
+import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +47,27 @@ public record OutboxEvent(OutboxTable table, Struct row, Envelope envelope, Stru
         return envelope.position(change);
     }
 
+    public Optional<BinlogPosition> binlog() {
+        return envelope.binlog(change);
+    }
+
     public @Nullable Object id() {
-        return table.id().of(row);
+        return headerValue(table.id());
+    }
+
+    /** A column's value for a header. MySQL stores UUIDs as bytes, so its binary columns become text. */
+    public @Nullable Object headerValue(Column column) {
+        return becomesText(column) ? BinaryText.ofMySql(column.of(row)) : column.of(row);
+    }
+
+    public Schema headerSchema(Column column) {
+        return becomesText(column) ? Schema.OPTIONAL_STRING_SCHEMA : column.schema();
+    }
+
+    private boolean becomesText(Column column) {
+        return envelope.isBinlog()
+                && column.schema().type() == Schema.Type.BYTES
+                && !Decimal.LOGICAL_NAME.equals(column.schema().name());
     }
 
     public @Nullable Object key() {

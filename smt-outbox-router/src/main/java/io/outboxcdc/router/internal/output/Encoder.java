@@ -1,12 +1,14 @@
 package io.outboxcdc.router.internal.output;
 
 import io.outboxcdc.router.internal.json.JsonText;
+import io.outboxcdc.router.internal.model.BinaryText;
 import io.outboxcdc.router.internal.model.DeadLetterReason;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.Converter;
+import org.apache.kafka.connect.storage.StringConverter;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
@@ -51,12 +53,13 @@ record Encoder(Converters converters, Attempts attempts) {
     }
 
     private Optional<byte[]> header(SourceRecord record, Header header) throws RejectedException {
+        Object value =
+                converters.header() instanceof StringConverter ? BinaryText.ofPostgres(header.value()) : header.value();
         return convert(
                 "header.converter",
                 converters.header(),
-                () -> Optional.ofNullable(converters
-                        .header()
-                        .fromConnectHeader(record.topic(), header.key(), header.schema(), header.value())));
+                () -> Optional.ofNullable(
+                        converters.header().fromConnectHeader(record.topic(), header.key(), header.schema(), value)));
     }
 
     private Optional<byte[]> part(String step, SourceRecord record, RecordHeaders headers) throws RejectedException {

@@ -4,6 +4,7 @@ import io.debezium.data.Json;
 import io.debezium.data.Xml;
 import io.outboxcdc.router.internal.config.Check;
 import io.outboxcdc.router.internal.config.RouterOption;
+import io.outboxcdc.router.internal.decode.BinlogPosition;
 import io.outboxcdc.router.internal.decode.Column;
 import io.outboxcdc.router.internal.decode.OutboxEvent;
 import io.outboxcdc.router.internal.decode.OutboxTable;
@@ -24,8 +25,9 @@ import java.util.regex.Pattern;
  * mode</a>. Immutable and thread-safe.
  *
  * @param source the source of every event; empty for the connector's own name
+ * @param payloadType the media type of rows that name none; empty to derive it from the column
  */
-public record CloudEvents(Optional<String> source) {
+public record CloudEvents(Optional<String> source, Optional<String> payloadType) {
 
     public static final String PREFIX = "ce_";
     static final String CONTENT_TYPE = "content-type";
@@ -34,10 +36,6 @@ public record CloudEvents(Optional<String> source) {
     private static final String DATA_SCHEMA = "dataschema";
 
     private static final String DATA_CONTENT_TYPE = "datacontenttype";
-
-    /** RFC 2045: a type, a subtype, and parameters. */
-    private static final Pattern MEDIA_TYPE =
-            Pattern.compile("[\\w!#$&^.+-]+/[\\w!#$&^.+-]+(\\s*;\\s*[\\w!#$&^.+-]+=([\\w!#$&^.+-]+|\"[^\"]*\"))*");
 
     /** The positions of the last commit before the change and of the change, as the connector reports them. */
     private static final Pattern SEQUENCE = Pattern.compile("\\[(?:\"(\\d+)\"|null),\\s*(?:\"(\\d+)\"|null)\\]");
@@ -106,8 +104,7 @@ public record CloudEvents(Optional<String> source) {
         if (members.dataSchema.isPresent() && !Check.isUri(members.dataSchema.get(), true)) {
             return new Refused(table.headers().map(Column::name), DATA_SCHEMA + " is not an absolute URI");
         }
-        if (members.dataContentType.isPresent()
-                && !MEDIA_TYPE.matcher(members.dataContentType.get()).matches()) {
+        if (members.dataContentType.isPresent() && !Check.MEDIA_TYPE.accepts(members.dataContentType.get())) {
             return new Refused(table.headers().map(Column::name), DATA_CONTENT_TYPE + " is not a media type");
         }
 
@@ -116,14 +113,19 @@ public record CloudEvents(Optional<String> source) {
         add(headers, "id", String.valueOf(id));
         add(headers, "source", origin.get());
         add(headers, "type", String.valueOf(type));
-        if (isText(event.key())) {
-            add(headers, "subject", String.valueOf(event.key()));
+        Object subject = event.headerValue(table.key());
+        if (isText(subject)) {
+            add(headers, "subject", String.valueOf(subject));
         }
         time(event, time).ifPresent(moment -> add(headers, "time", moment));
         members.dataSchema.ifPresent(uri -> add(headers, DATA_SCHEMA, uri));
-        event.sequence().flatMap(CloudEvents::sequence).ifPresent(text -> add(headers, "sequence", text));
+        event.sequence()
+                .flatMap(CloudEvents::sequence)
+                .or(() -> event.binlog().flatMap(BinlogPosition::sequence))
+                .ifPresent(text -> add(headers, "sequence", text));
         if (valueSchema != null) {
             members.dataContentType
+                    .or(() -> payloadType)
                     .or(() -> contentType(valueSchema))
                     .ifPresent(mediaType -> headers.add(new EventHeader(CONTENT_TYPE, mediaType)));
         }

@@ -92,12 +92,13 @@ public record DeadLetterRecord(
         Headers headers = new ConnectHeaders();
         Object id = event.id();
         if (id != null && RecordSize.of(id) <= share(maxBytes)) {
-            headers.add(HeaderNames.ID, id, event.table().id().schema());
+            headers.add(HeaderNames.ID, id, event.headerSchema(event.table().id()));
         }
         headers.addString(HeaderNames.ERROR_REASON, letter.reason().name());
         headers.addString(HeaderNames.ERROR_MESSAGE, message(letter));
         letter.column().ifPresent(column -> headers.addString(HeaderNames.ERROR_COLUMN, column));
         source.lsn().ifPresent(lsn -> headers.addString(HeaderNames.SOURCE_LSN, lsn));
+        event.binlog().ifPresent(position -> headers.addString(HeaderNames.SOURCE_BINLOG, position.toString()));
         source.transaction().ifPresent(transaction -> headers.addString(HeaderNames.SOURCE_TX, transaction));
         return headers;
     }

@@ -49,7 +49,7 @@ public final class EventRules {
                 routing.allowedTypes(),
                 settings.deadLetterTopic(),
                 routing.maxTopics());
-        this.cloudEvents = new CloudEvents(settings.cloudEventsSource());
+        this.cloudEvents = new CloudEvents(settings.cloudEventsSource(), settings.cloudEventsContentType());
         this.expansion = settings.expansion()
                 .map(options -> JsonExpansion.of(options, settings.columns().payload()))
                 .orElse(null);
@@ -181,11 +181,10 @@ public final class EventRules {
     /** The headers that options ask for. Names differ: options that name a header twice are refused. */
     private Headers headers(OutboxEvent event, Object id) {
         OutboxTable table = event.table();
-        Headers headers =
-                new ConnectHeaders().add(HeaderNames.ID, id, table.id().schema());
+        Headers headers = new ConnectHeaders().add(HeaderNames.ID, id, event.headerSchema(table.id()));
         for (OutboxTable.PlacedColumn placed : table.placedHeaders()) {
             Column column = placed.column();
-            headers.add(placed.name(), column.of(event.row()), column.schema());
+            headers.add(placed.name(), event.headerValue(column), event.headerSchema(column));
         }
         String typeHeader = settings.eventTypeHeader().orElse(null);
         Column typeColumn = table.eventType().orElse(null);

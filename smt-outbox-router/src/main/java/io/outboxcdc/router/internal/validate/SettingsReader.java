@@ -130,6 +130,7 @@ public final class SettingsReader {
                 expansion(),
                 cloudEvents,
                 text(RouterOption.CLOUDEVENTS_SOURCE),
+                text(RouterOption.CLOUDEVENTS_CONTENT_TYPE),
                 text(RouterOption.MESSAGE_PREFIX),
                 Choice.parse(Choice.Broker.class, required(RouterOption.BROKER)));
     }
