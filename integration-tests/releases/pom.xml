@@ -98,6 +98,28 @@
       </dependencies>
     </profile>
     <profile>
+      <!-- Debezium's connector for mysql or mariadb, with the JDBC driver. -->
+      <id>binlog</id>
+      <activation>
+        <property>
+          <name>binlog.connector</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.debezium</groupId>
+          <artifactId>debezium-connector-${binlog.connector}</artifactId>
+          <version>${debezium.version}</version>
+          <exclusions>
+            <exclusion>
+              <groupId>org.apache.kafka</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>apicurio</id>
       <activation>
         <property>

@@ -34,7 +34,7 @@ final class Releases {
         }
     }
 
-    static String fetch(String name, String goal, String property) throws IOException, InterruptedException {
+    static String fetch(String name, String goal, String... properties) throws IOException, InterruptedException {
         Path releases = Files.createDirectories(TestHome.path().resolve("integration-tests/target/releases"));
         Path folder = releases.resolve(name);
         if (Files.notExists(folder)) {
@@ -45,7 +45,6 @@ final class Releases {
                             "-B",
                             "-q",
                             "dependency:" + goal,
-                            "-D" + property,
                             "-DoutputDirectory=" + partial,
                             "-Dmaven.repo.local=" + System.getProperty("maven.repository"))
                     .directory(TestHome.path()
@@ -53,6 +52,9 @@ final class Releases {
                             .toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile());
+            for (String property : properties) {
+                command.command().add("-D" + property);
+            }
             Process maven = command.start();
             if (!maven.waitFor(10, TimeUnit.MINUTES) || maven.exitValue() != 0) {
                 maven.destroy();

@@ -8,6 +8,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.operations.PostgresOnly;
 import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -51,6 +52,11 @@ public final class PipelineArguments {
 
     /** Empty when no configuration was given. */
     public Optional<Pipeline> read() {
+        return readForAnyDatabase().map(PostgresOnly::require);
+    }
+
+    /** Also accepts a MySQL or MariaDB connector. */
+    public Optional<Pipeline> readForAnyDatabase() {
         if (file != null) {
             return Optional.of(routing(settings(file), file.toString()));
         }

@@ -142,7 +142,9 @@ public final class DeployCommand implements Callable<Integer> {
         return new DeploymentRequest(
                 Optional.ofNullable(connector).or(read::name).orElse("outbox"),
                 read.settings(),
-                database.isGiven() ? Optional.of(database.address()) : Optional.empty(),
+                database.isGiven() && !Pipeline.of(read.settings()).readsBinlog()
+                        ? Optional.of(database.address())
+                        : Optional.empty(),
                 kafka.areGiven() ? Optional.of(kafka.client()) : Optional.empty(),
                 accepted);
     }
@@ -213,7 +215,9 @@ public final class DeployCommand implements Callable<Integer> {
 
     private static String skippedChecks(DeploymentRequest request) {
         List<String> missing = new ArrayList<>();
-        if (request.database().isEmpty()) {
+        if (Pipeline.of(request.settings()).readsBinlog()) {
+            missing.add("the database's settings (CALL outbox_check_server())");
+        } else if (request.database().isEmpty()) {
             missing.add("slot, publication and stored offset (--jdbc-url)");
         }
         if (request.kafka().isEmpty()) {

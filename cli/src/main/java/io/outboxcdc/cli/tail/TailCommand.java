@@ -103,7 +103,7 @@ public final class TailCommand implements Callable<Integer> {
             throw UsageError.of(command, "pass either --since or --from-beginning.");
         }
         Properties client = kafka.client();
-        Optional<Pipeline> connector = pipeline.read();
+        Optional<Pipeline> connector = pipeline.readForAnyDatabase();
         Pipeline model = OutboxTables.of(connector).pipeline();
         EventTopics wanted = filter.narrow(topics.topics(connector), model);
         Optional<Instant> start = Optional.ofNullable(since == null && (fromBeginning || exit) ? Instant.EPOCH : since);

@@ -34,7 +34,11 @@ public final class Checks {
             CaptureChecks.run(pipeline, facts, out);
             SecretRules.run(pipeline, facts, out);
             ConverterChecks.run(pipeline, facts, out);
-            ConnectorChecks.run(pipeline, facts, out);
+            if (pipeline.readsBinlog()) {
+                BinlogChecks.run(pipeline, facts, out);
+            } else {
+                ConnectorChecks.run(pipeline, facts, out);
+            }
             KafkaChecks.run(pipeline, facts, out);
             SafeguardChecks.run(pipeline, facts, out);
             TransformChecks.run(pipeline, facts, out);

@@ -46,13 +46,16 @@ final class ConnectorChecks {
 
     /** Another database or slot alone can be a failover. Together with other tables or topics it is another service. */
     private static void identity(Pipeline pipeline, Pipeline deployed, Findings out) {
-        if (pipeline.database().equals(deployed.database()) && !pipeline.differsFrom(deployed, "slot.name")) {
+        if (!deployed.readsBinlog()
+                && pipeline.database().equals(deployed.database())
+                && !pipeline.differsFrom(deployed, "slot.name")) {
             return;
         }
         String name = "database.dbname";
         boolean comparable =
                 pipeline.settings().isReference(name) == deployed.settings().isReference(name);
-        boolean other = (comparable && pipeline.differsFrom(deployed, name))
+        boolean other = deployed.readsBinlog()
+                || (comparable && pipeline.differsFrom(deployed, name))
                 || pipeline.differsFrom(deployed, "topic.prefix")
                 || pipeline.differsFrom(deployed, Pipeline.TABLES);
         out.errorIf(

@@ -58,15 +58,18 @@ final class ConverterChecks {
         boolean bytes = type.equals("bytea")
                 && pipeline.settings().keyword("binary.handling.mode", "bytes").equals("bytes");
         String found = "the record " + part + " of " + out.object() + " is " + type;
-        if (pipeline.converter(part) == ConverterKind.STRING && bytes) {
-            out.error(part + ".converter", found + ": StringConverter writes a Java object's name instead", OURS);
+        boolean header = part.equals("header");
+        String fix = header ? "Use org.apache.kafka.connect.storage.SimpleHeaderConverter." : OURS;
+        // OutboxConnector formats binary headers for StringConverter.
+        if (pipeline.converter(part) == ConverterKind.STRING && bytes && !(header && guarded(pipeline))) {
+            out.error(part + ".converter", found + ": StringConverter writes a Java object's name instead", fix);
         } else if (takesOnlyBytes(pipeline, part) ? !bytes : isOtherScalar(pipeline, part, type)) {
             // A later transform can change the type.
             out.errorIf(
                     !hasLaterTransforms(pipeline),
                     part + ".converter",
                     found + ": " + name(pipeline, part) + " fails on the first event",
-                    OURS);
+                    fix);
         }
     }
 

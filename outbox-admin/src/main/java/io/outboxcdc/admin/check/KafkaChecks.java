@@ -61,8 +61,10 @@ final class KafkaChecks {
                             + ": with exactly-once, a race in the producer's commit can hang the task and duplicate events",
                     guarded.isEmpty()
                             ? "No offset confirms the delivery guard, which prevents it. Run outboxctl doctor once the current plugin streams."
-                            : "Use io.outboxcdc.router.OutboxConnector with its delivery guard, transaction.version=1, or "
-                                    + atLeastOnce);
+                            : pipeline.readsBinlog()
+                                    ? "Use transaction.version=1, or workers with exactly.once.source.support=disabled."
+                                    : "Use io.outboxcdc.router.OutboxConnector with its delivery guard, transaction.version=1, or "
+                                            + atLeastOnce);
         }
         if (kafka.mayLoseTransactionMarkers() && kafka.exactlyOnceWorkers().orElse(true)) {
             boolean transactional = kafka.exactlyOnceWorkers().isPresent() || pipeline.requiresExactlyOnce();

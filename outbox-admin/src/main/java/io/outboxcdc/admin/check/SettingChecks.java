@@ -23,6 +23,52 @@ record SettingChecks(Pipeline pipeline, Findings out) {
                     "(?!fail$).*",
                     "fail",
                     "a change that cannot be decoded is skipped"),
+            new Rule(
+                    false,
+                    "event.converting.failure.handling.mode",
+                    "warn",
+                    "(?!fail$).*",
+                    "fail",
+                    "a column that cannot be converted is published as NULL"));
+
+    private static final List<Rule> BINLOG_RULES = List.of(
+            new Rule(
+                    true,
+                    "inconsistent.schema.handling.mode",
+                    "fail",
+                    "(?!fail$).*",
+                    "fail",
+                    "rows of a table that is missing from the schema history are skipped"),
+            new Rule(
+                    true,
+                    "event.deserialization.failure.handling.mode",
+                    "fail",
+                    "(?!fail$).*",
+                    "fail",
+                    "a binlog event that cannot be read is skipped"),
+            new Rule(
+                    true,
+                    "snapshot.mode",
+                    "initial",
+                    "when_needed|always|initial_only",
+                    "initial",
+                    "the connector can skip the binlog, and with it the events whose rows are deleted"),
+            new Rule(
+                    false,
+                    "snapshot.mode",
+                    "initial",
+                    "no_data|schema_only",
+                    "initial",
+                    "without a stored offset, existing rows are never published"),
+            new Rule(
+                    false,
+                    "heartbeat.interval.ms",
+                    "0",
+                    "0",
+                    "10000",
+                    "the offset of an idle outbox expires with its binlog file"));
+
+    private static final List<Rule> POSTGRES_RULES = List.of(
             new Rule(true, "slot.drop.on.stop", "false", "true", "false", "events written during a stop are lost"),
             new Rule(
                     true,
@@ -41,13 +87,6 @@ record SettingChecks(Pipeline pipeline, Findings out) {
             new Rule(false, "lsn.flush.mode", "", "manual", "connector", "the slot never advances and retains all WAL"),
             new Rule(
                     false,
-                    "event.converting.failure.handling.mode",
-                    "warn",
-                    "(?!fail$).*",
-                    "fail",
-                    "a column that cannot be converted is published as NULL"),
-            new Rule(
-                    false,
                     "publication.autocreate.mode",
                     "all_tables",
                     "(?!disabled$).*",
@@ -56,13 +95,36 @@ record SettingChecks(Pipeline pipeline, Findings out) {
 
     void run() {
         ConnectorSettings settings = pipeline.settings();
-        for (Rule rule : RULES) {
+        apply(RULES, settings);
+        if (pipeline.readsBinlog()) {
+            apply(BINLOG_RULES, settings);
+        } else {
+            postgres(settings);
+        }
+        if (pipeline.routers().isEmpty()) {
+            String problem = "the transforms include no known outbox router: rows go to one topic as change events";
+            out.errorIf(
+                    settings.list("transforms").isEmpty(),
+                    "transforms",
+                    problem,
+                    pipeline.readsBinlog() ? BinlogChecks.COPY : COPY);
+        }
+        pipeline.routers().forEach(this::router);
+        ordering(settings);
+    }
+
+    private void apply(List<Rule> rules, ConnectorSettings settings) {
+        for (Rule rule : rules) {
             String value = settings.keyword(rule.key, rule.byDefault);
             if (value.matches(rule.unsafe) && !settings.isReference(rule.key)) {
                 String problem = rule.key + "=" + value + ": " + rule.effect;
                 out.errorIf(rule.error, rule.key, problem, "Set it to " + rule.safe + ".");
             }
         }
+    }
+
+    private void postgres(ConnectorSettings settings) {
+        apply(POSTGRES_RULES, settings);
         if (settings.plugin("connector.class").startsWith("Postgres")) {
             out.warn(
                     "connector.class",
@@ -89,12 +151,6 @@ record SettingChecks(Pipeline pipeline, Findings out) {
                 .isEmpty()) {
             out.warn(messages, "no " + messages + ": any role can send messages to Kafka or stop the task", COPY);
         }
-        if (pipeline.routers().isEmpty()) {
-            String problem = "the transforms include no known outbox router: rows go to one topic as change events";
-            out.errorIf(settings.list("transforms").isEmpty(), "transforms", problem, COPY);
-        }
-        pipeline.routers().forEach(this::router);
-        ordering(settings);
     }
 
     private void router(Router router) {
@@ -102,7 +158,9 @@ record SettingChecks(Pipeline pipeline, Findings out) {
             out.error(
                     "HOLD_UNSUPPORTED",
                     router.setting("on.invalid.event") + "=hold: this connector class cannot hold an aggregate",
-                    "Set connector.class to io.outboxcdc.router.OutboxConnector.");
+                    pipeline.readsBinlog()
+                            ? "Use dead-letter or fail; hold needs PostgreSQL."
+                            : "Set connector.class to io.outboxcdc.router.OutboxConnector.");
         }
         if (router.options().text("predicate").isPresent()) {
             out.warn(

@@ -12,7 +12,6 @@ import java.util.regex.PatternSyntaxException;
 /** Under Debezium's connector class, dead letters pass later transforms and the converters like any record, and a rejection fails the task. */
 final class UnguardedOutputChecks {
 
-    private static final String FIX = "Set connector.class=io.outboxcdc.router.OutboxConnector";
     private static final Pattern HARMLESS =
             Pattern.compile("RegexRouter|TimestampRouter|InsertHeader|OutboxRouter|EventRouter");
     private static final Pattern HARMFUL = Pattern.compile(
@@ -28,12 +27,15 @@ final class UnguardedOutputChecks {
         String converter = ConverterChecks.name(pipeline, "value");
         if (ConverterChecks.rejectsText(pipeline, "value") || ConverterChecks.writesCloudEvents(pipeline)) {
             out.errorIf(
-                    isNew(pipeline, facts, key), key, converter + " cannot write the row of a dead letter", FIX + ".");
+                    isNew(pipeline, facts, key),
+                    key,
+                    converter + " cannot write the row of a dead letter",
+                    fix(pipeline) + ".");
         }
         for (String part : List.of("key.converter", key)) {
             if (pipeline.settings().under(part + ".").raw().keySet().stream()
                     .anyMatch(option -> option.endsWith("registry.url"))) {
-                out.warn(part, "one event that the schema registry rejects stops the task", FIX + ".");
+                out.warn(part, "one event that the schema registry rejects stops the task", fix(pipeline) + ".");
             }
         }
         List<String> aliases = pipeline.settings().list("transforms");
@@ -60,9 +62,9 @@ final class UnguardedOutputChecks {
                     key,
                     "transform " + alias
                             + " follows the router, and can change or drop a dead letter, or stop the task on it",
-                    FIX + ", or exclude the dead-letter topic with a predicate.");
+                    fix(pipeline) + ", or exclude the dead-letter topic with a predicate.");
         } else if (!type.equals("Filter")) {
-            out.info(key, "one event that transform " + alias + " rejects stops the task", FIX + ".");
+            out.info(key, "one event that transform " + alias + " rejects stops the task", fix(pipeline) + ".");
         }
     }
 
@@ -84,6 +86,12 @@ final class UnguardedOutputChecks {
         } catch (PatternSyntaxException reportedByTheWorker) {
             return Optional.empty();
         }
+    }
+
+    private static String fix(Pipeline pipeline) {
+        return pipeline.readsBinlog()
+                ? "Use OutboxConverter and make the router the last transform"
+                : "Set connector.class=io.outboxcdc.router.OutboxConnector";
     }
 
     private static boolean isUnguarded(Pipeline pipeline) {

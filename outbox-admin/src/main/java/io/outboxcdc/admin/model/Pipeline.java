@@ -86,7 +86,7 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
 
     public String server() {
         return settings.text("database.hostname").orElse("") + ":"
-                + settings.text("database.port").orElse("5432");
+                + settings.text("database.port").orElse(readsBinlog() ? "3306" : "5432");
     }
 
     public Optional<String> topicPrefix() {
@@ -183,6 +183,11 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
 
     public boolean usesOutboxConnector() {
         return settings.plugin("connector.class").matches("Outbox(Connector)?");
+    }
+
+    /** Whether the database is MySQL or MariaDB. */
+    public boolean readsBinlog() {
+        return settings.plugin("connector.class").matches("(MySql|MariaDb)(Connector)?");
     }
 
     public boolean holdsAggregates() {

@@ -172,6 +172,20 @@ class SettingChecksTest {
     }
 
     @Test
+    void aByteaIdNeedsAnotherHeaderConverterOnlyUnderDebeziumsClass() {
+        Findings out = new Findings(new ArrayList<>(), "table public.outbox");
+        ConverterChecks.column(Shipped.with(), "header", "bytea", out);
+        assertThat(out.all()).isEmpty();
+
+        ConverterChecks.column(Shipped.with("connector.class=PostgresConnector"), "header", "bytea", out);
+        assertThat(out.all())
+                .extracting(Finding::fix)
+                .singleElement()
+                .asString()
+                .contains("SimpleHeaderConverter");
+    }
+
+    @Test
     void messagesThatTheConnectorHoldsBackAreLostToTheRouter() throws IOException {
         Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector-table-free.json"));
         settings.put("message.prefix.include.list", "orders");

@@ -42,7 +42,9 @@ final class DeliveryCheck {
                 .flatMap(stored -> stored)
                 .map(StoredOffset::worker)
                 .orElse(WorkerSettings.UNKNOWN);
-        this.expected = pipeline.sendsHeartbeats()
+        // The binlog position of an idle server does not advance.
+        this.expected = !pipeline.readsBinlog()
+                && pipeline.sendsHeartbeats()
                 && Cadence.of(pipeline, worker).confirmationInterval().compareTo(FREQUENT_CONFIRMATION) <= 0
                 && pipeline.settings().number("heartbeat.interval.ms").orElse(0L) <= FREQUENT_HEARTBEAT_MILLIS
                 && plan.problems().stream().noneMatch(finding -> finding.code().equals(QUERY));
@@ -72,10 +74,10 @@ final class DeliveryCheck {
                         : Finding.warning(
                                 "DELIVERY_NOT_SEEN",
                                 connector,
-                                problem
-                                        + ", which is normal with a long offset.flush.interval.ms, and for an idle outbox without a frequent "
-                                        + QUERY,
-                                "Write an event, then run outboxctl verify."));
+                                problem + ", which is normal with a long offset.flush.interval.ms, and for an idle "
+                                        + (pipeline.readsBinlog() ? "server" : "outbox without a frequent " + QUERY),
+                                "Write an event, then run outboxctl "
+                                        + (pipeline.readsBinlog() ? "tail --since 5m." : "verify.")));
     }
 
     private String suspects() {

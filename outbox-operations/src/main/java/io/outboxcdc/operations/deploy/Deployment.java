@@ -6,6 +6,7 @@ import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
@@ -202,10 +203,17 @@ public final class Deployment {
         return existing()
                 .flatMap(ConnectorFacts::firstFailure)
                 .map(found -> "connector " + name + " is deployed and has failed: " + found.cause() + ". To do: "
-                        + found.fix()
+                        + fix(found)
                                 .orElse("fix it and run this again; the trace is in /connectors/" + name + "/status."))
                 .orElseGet(() ->
                         String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));
+    }
+
+    /** The known fixes refer to PostgreSQL. */
+    private Optional<String> fix(TaskFailure failure) {
+        return Pipeline.of(request.settings()).readsBinlog()
+                ? Optional.of("see docs/how-to/use-mysql.md and the trace in /connectors/" + name + "/status.")
+                : failure.fix();
     }
 
     private List<Finding> ofOffset(Map<String, String> settings, Supplier<Optional<Connector>> connector) {

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.service.NearestName;
 import org.postgresql.PGProperty;
 
@@ -121,6 +122,10 @@ final class WorkerReview {
 
     private static Set<String> passedOn(Map<String, String> settings, ConfigCheck check) {
         Set<String> prefixes = new HashSet<>(PASSED_ON);
+        if (Pipeline.of(settings).readsBinlog()) {
+            // Debezium passes these to its schema history and the JDBC driver.
+            prefixes.addAll(List.of("schema.history.internal", "database."));
+        }
         PREFIX_LISTS.stream()
                 .flatMap(list -> Arrays.stream(settings.getOrDefault(list, "").split(",", -1)))
                 .map(String::strip)

@@ -13,6 +13,7 @@ import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.PostgresOnly;
 import io.outboxcdc.operations.deploy.Deployment;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 
@@ -34,6 +35,7 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
 
     /** Takes the request's settings for what is deployed, so an active slot is expected. */
     public static Diagnosis ofFile(DeploymentRequest target) throws InterruptedException {
+        PostgresOnly.require(Pipeline.of(target.settings()));
         Optional<Finding> outage = kafkaOutage(target);
         return ofSettings(available(target, outage)).with(outage);
     }
@@ -75,6 +77,7 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
             }
             return List.of(new Diagnosis(Pipeline.of(Map.of()), findings).with(outage));
         }
+        PostgresOnly.require(Pipeline.of(shards.get(0).config()));
         Optional<Finding> obstacle = outage.or(() -> workerOutage(
                 client(cluster, timeout), shards.get(0).name(), target.kafka().isPresent()));
         List<Diagnosis> diagnoses = new ArrayList<>();

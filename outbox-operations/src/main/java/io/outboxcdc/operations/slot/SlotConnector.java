@@ -9,6 +9,7 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.PostgresOnly;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 
 import java.net.URI;
@@ -29,7 +30,7 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
     record Status(ConnectorStatus state, boolean taskRuns, String failure) {}
 
     public Pipeline pipeline() {
-        return Pipeline.of(client.config(name).orElseThrow(this::missing));
+        return PostgresOnly.require(Pipeline.of(client.config(name).orElseThrow(this::missing)));
     }
 
     /** Cheap, unlike reading the offset. */
@@ -66,6 +67,7 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
         if (found == null) {
             throw missing();
         }
+        PostgresOnly.require(Pipeline.of(found.config()));
         Optional<StoredOffset> offset = found.offset()
                 .value()
                 .orElseThrow(() -> new OperationException("Cannot read the offset of connector " + name + ": "

@@ -1,0 +1,50 @@
+-- The outbox for MySQL and MariaDB. An administrator applies it with the mysql or mariadb client, and can reapply it.
+-- See docs/how-to/use-mysql.md.
+
+DELIMITER //
+
+-- With other settings, a committed row can be missing from the binlog, or be unreadable for the connector.
+CREATE PROCEDURE IF NOT EXISTS outbox_check_server() SQL SECURITY INVOKER
+BEGIN
+    DECLARE needed TEXT DEFAULT CONCAT_WS(' ',
+        IF(@@global.log_bin, NULL, 'log_bin'),
+        IF(@@global.binlog_format = 'ROW', NULL, 'binlog_format=ROW'),
+        IF(@@global.binlog_row_image = 'FULL', NULL, 'binlog_row_image=FULL'),
+        /*M! IF(@@global.log_bin_compress, 'log_bin_compress=OFF', NULL), */
+        IF(@@global.sync_binlog = 1, NULL, 'sync_binlog=1'),
+        IF(@@global.innodb_flush_log_at_trx_commit IN (1, 3), NULL, 'innodb_flush_log_at_trx_commit=1'));
+    IF needed <> '' THEN
+        SET needed = CONCAT('Set the server options: ', needed);
+        SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = needed;
+    END IF;
+END//
+
+CALL outbox_check_server()//
+
+-- A snapshot reads rows in the order of the primary key, so that is a counter and not the id.
+CREATE TABLE IF NOT EXISTS outbox (
+    seq            BIGINT       NOT NULL AUTO_INCREMENT PRIMARY KEY,
+    id             CHAR(36)     NOT NULL DEFAULT (UUID()),
+    aggregate_type VARCHAR(236) NOT NULL, -- with "outbox.event.", Kafka's longest topic name
+    aggregate_id   VARCHAR(255) NOT NULL,
+    event_type     VARCHAR(255),
+    payload        JSON         NOT NULL,
+    headers        JSON,
+    created_at     DATETIME(6)  NOT NULL DEFAULT (UTC_TIMESTAMP(6)),
+    UNIQUE KEY outbox_id (id),
+    KEY outbox_created_at (created_at),
+    -- Below the router's max.record.bytes, because the dead letter of a larger event omits its payload.
+    CONSTRAINT outbox_event_size CHECK (LENGTH(payload) + COALESCE(LENGTH(headers), 0) <= 990000)
+) ENGINE = InnoDB DEFAULT CHARSET = utf8mb4 COLLATE = utf8mb4_bin//
+
+-- A session can override these settings, and pooled connections keep their old values after SET GLOBAL.
+-- The trigger runs as the account that created it, so keep that account.
+CREATE TRIGGER IF NOT EXISTS outbox_check_session BEFORE INSERT ON outbox FOR EACH ROW
+BEGIN
+    IF @@session.sql_log_bin = 0 OR @@session.binlog_format <> 'ROW' OR @@session.binlog_row_image <> 'FULL' THEN
+        SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT =
+            'The event would not be published. This session needs sql_log_bin=1, binlog_format=ROW and binlog_row_image=FULL.';
+    END IF;
+END//
+
+DELIMITER ;
