@@ -7,7 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
 
-/** Turns an exception into the lines that a person needs, on the error stream, and into an exit code. */
+/** Reports an exception on standard error, and chooses the exit code. */
 final class ErrorReport implements IExecutionExceptionHandler {
 
     private final Interruption interruption;
@@ -27,7 +27,7 @@ final class ErrorReport implements IExecutionExceptionHandler {
                 || CommandProvider.installed().anyMatch(provider -> provider.isExpected(failure))) {
             command.getErr().println("outboxctl: " + failure.getMessage());
         } else {
-            // Not foreseen, so the trace is what a report needs.
+            // A bug report needs the stack trace of an unexpected failure.
             command.getErr().println("outboxctl: unexpected failure, please report it:");
             failure.printStackTrace(command.getErr());
         }

@@ -67,7 +67,7 @@ import java.util.regex.Pattern;
         })
 public final class Outboxctl {
 
-    /** Where the part of an argument begins that may hold a password. */
+    /** Matches the start of the part of an argument that can contain a password. */
     private static final Pattern ADDRESS = Pattern.compile("(?i)://|password=");
 
     @Option(
@@ -80,10 +80,7 @@ public final class Outboxctl {
 
     private Outboxctl() {}
 
-    /**
-     * Runs one command and ends the JVM: 0 when all went well, 1 when something failed, 2 when the arguments were
-     * wrong.
-     */
+    /** Runs one command and exits with 0 on success, 1 on failure, or 2 for invalid arguments. */
     public static void main(String[] arguments) {
         DriverLog.withholdUrls();
         // Built directly on the streams, so that checkError() reports a closed pipe.
@@ -147,7 +144,7 @@ public final class Outboxctl {
         }
     }
 
-    /** The one line that matters, not the page of help that picocli would print below it. */
+    /** Prints only the error, without the usage help that picocli would add. */
     private static int explain(ParameterException wrong, String[] arguments) {
         CommandLine command = wrong.getCommandLine();
         PrintWriter err = TerminalText.escaping(command.getErr());
@@ -158,11 +155,11 @@ public final class Outboxctl {
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 
-    /** picocli quotes an argument that it has no place for, which may be a URL behind a misspelt option. */
+    /** picocli quotes an unmatched argument, which can be a URL with a password after a misspelled option. */
     private static String withoutPasswords(ParameterException wrong, String[] arguments) {
         List<String> quoted = new ArrayList<>(List.of(arguments));
         if (wrong instanceof UnmatchedArgumentException unmatched) {
-            // Among these are those of an @file.
+            // These include the arguments from an @file.
             quoted.addAll(unmatched.getUnmatched());
         }
         String told = String.valueOf(wrong.getMessage());

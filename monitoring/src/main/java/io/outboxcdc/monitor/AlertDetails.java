@@ -14,18 +14,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What an alert says beside its rule: what was found about the rule, and what to do; when it is over, how it stands now.
- * Secrets of the configuration are taken out.
+ * Writes an alert's detail: the finding and the remedy or, once it is resolved, the current state. Secrets from the
+ * configuration are removed.
  */
 final class AlertDetails {
 
-    /** Positions, numbers, and what objects and clients are called by, which differ from time to time while the reason is the same. */
+    /** Matches positions, numbers and generated ids, which vary between samples while the cause stays the same. */
     private static final String VARYING = "[0-9A-F]+/[0-9A-F]+|[0-9A-Fa-f-]*[0-9][0-9A-Fa-f-]*";
 
     private final Set<String> secrets;
     private final Duration writerAge;
 
-    /** Blames a transaction that is open for {@code writerAge} or more. */
+    /** A transaction that has been open for at least {@code writerAge} is reported as a cause. */
     AlertDetails(Set<String> secrets, Duration writerAge) {
         this.secrets = secrets;
         this.writerAge = writerAge;

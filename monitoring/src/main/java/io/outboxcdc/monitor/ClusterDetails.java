@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What there is to say about a Connect cluster, its Kafka, and one of its connectors. */
+/** Alert details for a Connect cluster, its Kafka cluster and its connectors. */
 final class ClusterDetails {
 
     private final Snapshot snapshot;
@@ -31,7 +31,7 @@ final class ClusterDetails {
                 .collect(Collectors.joining());
     }
 
-    /** Why the task has failed that the rule is about. */
+    /** The cause of the task failure that the alert reports. */
     String reason(AlertRule rule, Map<String, String> labels) {
         return rule.metrics().contains(Metric.CONNECTOR_FAILED_TASKS)
                 ? snapshot.clusters().stream()
@@ -47,8 +47,8 @@ final class ClusterDetails {
 
     private static String of(ClusterStatus cluster, AlertRule rule, String name, boolean over) {
         List<String> sentences = new ArrayList<>();
-        // Without Kafka neither Kafka Connect nor a task gets far, whatever they say themselves. That the monitor alone
-        // does not reach it is no cause of theirs.
+        // A Kafka outage explains any failure of Connect or a task. It is not their cause if only the monitor cannot
+        // reach Kafka.
         if (rule == AlertRule.KAFKA_UNREADABLE || !cluster.connectReadsKafka()) {
             cluster.kafka().flatMap(Reading::reason).map(Words::sentence).ifPresent(sentences::add);
         }

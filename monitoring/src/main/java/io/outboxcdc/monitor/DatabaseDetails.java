@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What there is to say about a database server: what the rule is about, and no more. */
+/** Alert details for a database server, limited to the subject of the rule. */
 final class DatabaseDetails {
 
     private static final int HOLDERS = 3;
@@ -120,7 +120,7 @@ final class DatabaseDetails {
         return sentences;
     }
 
-    /** Of a slot that is watched more is known than of others. */
+    /** The remedy for retained WAL. A monitored slot has a more specific one than other holders. */
     private String next(DatabaseStatus database, WalHolder holder) {
         return snapshot.slots().stream()
                 .filter(slot -> slot.expected().database().equals(database.name())

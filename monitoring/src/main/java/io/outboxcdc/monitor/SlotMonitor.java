@@ -45,14 +45,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
-/**
- * A monitor that runs: samples, judges, serves, alerts and acts until it is closed. One thread samples, judges and acts; others
- * serve what the last sample found, and tell receivers of alerts.
- */
+/** A running monitor. One thread samples, evaluates the rules and takes actions. Other threads serve the latest sample and send alerts. */
 public final class SlotMonitor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlotMonitor.class);
-    /** Everything in a sample is bounded; one that takes longer will never end. */
+    /** Every step of a sample has a timeout, so a sample that takes longer than this is hung. */
     private static final Duration LONGEST_SAMPLE = Duration.ofMinutes(5);
 
     private static final Duration SAVE_EVERY = Duration.ofSeconds(30);
@@ -111,7 +108,7 @@ public final class SlotMonitor implements AutoCloseable {
                     thread.setDaemon(true);
                     return thread;
                 },
-                // What is told while the monitor ends is saved at its end.
+                // An alert that is sent during shutdown is covered by the final save.
                 new DiscardPolicy());
         receivers.forEach(
                 receiver -> dispatchers.add(new AlertDispatcher(new Delivery(receiver, clock), this::onAlertSent)));
@@ -122,7 +119,7 @@ public final class SlotMonitor implements AutoCloseable {
         loop.execute(this::saveIfAlertSent);
     }
 
-    /** Also before each sample: while they take longer than their interval, the next one is always due before anything else. */
+    /** Also called before each sample, because samples that overrun their interval would starve a queued save. */
     private void saveIfAlertSent() {
         if (told.getAndSet(false)) {
             save(clock.instant());
@@ -132,8 +129,8 @@ public final class SlotMonitor implements AutoCloseable {
     /**
      * Starts a monitor.
      *
-     * @param more who is told of alerts beside those whom the configuration names
-     * @throws IOException when its port cannot be used, or the folder of its state file is not there
+     * @param more alert receivers in addition to the configured ones
+     * @throws IOException if its port is unavailable, or the folder of its state file does not exist
      */
     public static SlotMonitor start(Configuration configuration, Receiver... more) throws IOException {
         new StateFile(configuration.stateFile()).requireFolder();
@@ -146,12 +143,12 @@ public final class SlotMonitor implements AutoCloseable {
         return monitor;
     }
 
-    /** Where the page is. */
+    /** The URL of the status page. */
     public URI url() {
         return server.url();
     }
 
-    /** Ends it, and keeps what must survive. */
+    /** Stops the monitor and saves its state. */
     @Override
     public void close() {
         server.close();
@@ -193,7 +190,7 @@ public final class SlotMonitor implements AutoCloseable {
 
     private void tick() {
         long begin = System.nanoTime();
-        // Samples that were missed while one took long come at once after it, and would show nothing new.
+        // After a slow sample, the scheduler runs the missed ones at once. They would show nothing new.
         if (samples > 0 && (begin - begun) * 2 < configuration.sampleInterval().toNanos()) {
             return;
         }
@@ -202,7 +199,7 @@ public final class SlotMonitor implements AutoCloseable {
             saveIfAlertSent();
             sample();
         } catch (RuntimeException | Error e) {
-            // A scheduled task that throws anything is never run again, and a silent monitor is the worst of all.
+            // A scheduled task that throws is never run again, so the monitor would stop silently.
             LOG.error("A sample failed.", e);
         }
     }
@@ -238,7 +235,7 @@ public final class SlotMonitor implements AutoCloseable {
     }
 
     private void save(Instant now) {
-        // Also when it fails: the log may lie on the same full disk.
+        // Wait for the next interval even if the write fails, because the log may be on the same full disk.
         savedAt = now;
         Map<String, Delivery.Saved> receivers = new HashMap<>();
         deliveries().forEach(delivery -> receivers.put(delivery.name(), delivery.save()));

@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What must survive a restart, in one JSON file that is replaced as a whole. */
+/** The state that survives a restart, in one JSON file that is replaced as a whole. */
 final class StateFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
@@ -43,7 +43,7 @@ final class StateFile {
             .addModule(new JavaTimeModule())
             .addMixIn(TimeSeries.Point.class, AsArray.class)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            // What a former version did not write would be found missing only when the monitor starts, and end it.
+            // Reject an older file that lacks a field, because the null would crash the monitor at startup.
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
             .build();
 
@@ -54,11 +54,11 @@ final class StateFile {
     }
 
     /**
-     * The content.
+     * The file's content.
      *
-     * @param written when; empty in files of former versions
-     * @param receivers what each receiver of alerts knows, and does not know yet
-     * @param kafka what was seen of Kafka; empty in files of former versions
+     * @param written the time of the save; empty in files of earlier versions
+     * @param receivers the sent and pending alerts of each receiver
+     * @param kafka what was observed in Kafka; empty in files of earlier versions
      */
     record State(
             int form,
@@ -84,9 +84,9 @@ final class StateFile {
     private interface AsArray {}
 
     /**
-     * To be called before anything else: what could never be kept would be missed only after the next start.
+     * Call this at startup. A missing folder would otherwise go unnoticed until a restart has lost the state.
      *
-     * @throws IOException when there is no such folder
+     * @throws IOException if the folder does not exist
      */
     void requireFolder() throws IOException {
         Path folder = file.toAbsolutePath().getParent();
@@ -96,7 +96,7 @@ final class StateFile {
         }
     }
 
-    /** What a former run left; empty without one, or when it cannot be understood. */
+    /** The previous run's state; empty if there is none or it cannot be parsed. */
     Optional<State> read() {
         if (!Files.exists(file)) {
             return Optional.empty();
@@ -113,7 +113,7 @@ final class StateFile {
         }
     }
 
-    /** A rule that this version does not have; the rest of the file is as good as before. */
+    /** Removes the entries of rules that this version lacks, so that the rest of the file remains usable. */
     private static void leaveOutRulesOfOtherVersions(JsonNode content) {
         List<JsonNode> lists = new ArrayList<>(content.path("receivers").findValues("waiting"));
         lists.add(content.path("alerts"));

@@ -1,5 +1,6 @@
-/** The slot monitor: one process, one configuration file. {@link io.outboxcdc.monitor.SlotMonitor} is its whole life. */
+/** The slot monitor. {@link io.outboxcdc.monitor.SlotMonitor} starts, runs and stops it. */
 @NullMarked
 package io.outboxcdc.monitor;
 
 import org.jspecify.annotations.NullMarked;
+

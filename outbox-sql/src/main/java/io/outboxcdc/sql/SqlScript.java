@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The text of one script, its statements and where they stand. */
+/** A script's text, with its statements and their positions. */
 record SqlScript(String name, String text) {
     private static final Pattern SETTING = Pattern.compile("current_setting\\('((?:out|in)box\\.\\w+)'");
 
@@ -48,8 +48,8 @@ record SqlScript(String name, String text) {
     }
 
     /**
-     * The statements one by one, since the position in a server error counts from the start of the statement sent. The
-     * driver's own parser is asked: it knows quotes, dollar quotes and nested comments.
+     * Splits the script, because the position in a server error is relative to the statement. It uses the driver's parser,
+     * which handles quotes, dollar quotes and nested comments.
      */
     List<Statement> statements() throws SQLException {
         List<Statement> statements = new ArrayList<>();

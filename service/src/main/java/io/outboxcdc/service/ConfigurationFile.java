@@ -64,7 +64,7 @@ public final class ConfigurationFile {
         return new ConfigurationException("The configuration " + file, List.of(why));
     }
 
-    /** Of two entries with one key the JDK takes the later without a word. */
+    /** Detects duplicate keys, of which the JDK would silently keep the last. */
     private static final class OnceEach extends Properties {
 
         private static final long serialVersionUID = 1;

@@ -26,7 +26,7 @@ public final class ConnectionFailure {
         if (first.isEmpty()) {
             return last.isEmpty() ? root.getClass().getSimpleName() : last;
         }
-        // PostgreSQL's driver says itself that a connection was refused, and by whom.
+        // PostgreSQL's driver already reports a refused connection, with the address.
         return first.contains(last) || root instanceof ConnectException
                 ? first
                 : first.replaceFirst("[.]$", "") + ": " + last;

@@ -7,7 +7,7 @@ import java.util.logging.Logger;
 /** Controls the PostgreSQL JDBC driver's own logging. Thread-safe. */
 public final class DriverLog {
 
-    /** Kept here, since a logger that nobody refers to is collected, and its level with it. */
+    /** Holds strong references, because an unreferenced logger is garbage-collected and loses its level. */
     private static final List<Logger> URL_PARSERS =
             List.of(Logger.getLogger("org.postgresql.Driver"), Logger.getLogger("org.postgresql.util.PGPropertyUtil"));
 

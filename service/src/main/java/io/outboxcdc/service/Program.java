@@ -64,7 +64,7 @@ public final class Program {
             System.err.println(e.getMessage());
             System.exit(1);
         } catch (RuntimeException | Error e) {
-            // What was started already would keep the JVM, and nobody would see that it does nothing.
+            // Threads that have already started would otherwise keep an idle JVM alive, and hide the failure.
             e.printStackTrace();
             System.exit(1);
         }

@@ -15,12 +15,12 @@ import java.util.concurrent.Executors;
 /** An HTTP server that accepts only GET and HEAD requests. */
 public final class ReadOnlyServer implements AutoCloseable {
 
-    /** Read by the JDK's server when its first one is made: seconds after which a request that does not end is given up. */
+    /** The timeout in seconds for receiving a request. The JDK reads this property when it creates its first server. */
     private static final String REQUEST_BOUND = "sun.net.httpserver.maxReqTime";
 
     private static final String REQUEST_SECONDS = "5";
 
-    /** Read with it: seconds after which an answer that the client does not take is given up. */
+    /** The timeout in seconds for sending a response, which the JDK reads at the same time. */
     private static final String ANSWER_BOUND = "sun.net.httpserver.maxRspTime";
 
     private static final String ANSWER_SECONDS = "30";
@@ -62,8 +62,7 @@ public final class ReadOnlyServer implements AutoCloseable {
      * @throws IOException when the port cannot be used
      */
     public static ReadOnlyServer start(String address, int port, Site site) throws IOException {
-        // Without them a client that sends half a request, or takes half an answer, keeps a thread for as long as it
-        // likes.
+        // Without these timeouts, a client that stalls during a request or response occupies a thread indefinitely.
         bound(REQUEST_BOUND, REQUEST_SECONDS);
         bound(ANSWER_BOUND, ANSWER_SECONDS);
         HttpServer server;

@@ -8,14 +8,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * SIGINT or SIGTERM to this process. A command that can end in order is asked to, and chooses its exit code; one that
- * cannot, or that is asked a second time, is ended by the JVM's shutdown, which stops what was started.
- *
- * <p>Thread-safe.
+ * Handles SIGINT and SIGTERM. A command that supports a graceful stop is notified, and chooses its exit code. For other
+ * commands, and on a second signal, the JVM shuts down, which stops everything that the command started. Thread-safe.
  */
 public final class Interruption {
 
-    /** Of a command that did not end in order: 128 + SIGINT, as shells report it. */
+    /** The exit code without a graceful stop: 128 + SIGINT, as shells report it. */
     public static final int EXIT_CODE = 130;
 
     private final CountDownLatch requested = new CountDownLatch(1);
@@ -28,7 +26,7 @@ public final class Interruption {
         return interruption;
     }
 
-    /** From now on the command looks at {@link #await} and ends by itself when asked. */
+    /** Declares that the command calls {@link #await} and stops by itself after a signal. */
     public void endsInOrder() {
         endsInOrder = true;
     }
@@ -37,15 +35,12 @@ public final class Interruption {
         return requested.getCount() == 0;
     }
 
-    /** Waits until the process is asked to end, or the time is over; true when asked. */
+    /** Waits for a signal, and returns false on timeout. */
     public boolean await(Duration atMost) throws InterruptedException {
         return requested.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /**
-     * Does what may last, on this thread, which the first request interrupts. What fails because of it is no failure: the
-     * command ends.
-     */
+    /** Runs long work on this thread, which the first signal interrupts. A failure caused by that interrupt is ignored. */
     public void breakingOff(Runnable work) {
         synchronized (this) {
             if (isRequested()) {
@@ -63,7 +58,7 @@ public final class Interruption {
             synchronized (this) {
                 breakable = null;
                 if (isRequested()) {
-                    // It would break off the orderly end as well.
+                    // Clear the interrupt, or it would abort the graceful stop too.
                     Thread.interrupted();
                 }
             }
@@ -77,7 +72,7 @@ public final class Interruption {
             breakable.interrupt();
         }
         if (again || !endsInOrder) {
-            // On a thread of its own: the shutdown lasts, and a further signal must find this method free.
+            // Exit on another thread, because the shutdown takes time and must not block a further signal.
             new Thread(() -> System.exit(EXIT_CODE), "interruption").start();
         }
     }

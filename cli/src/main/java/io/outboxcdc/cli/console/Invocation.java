@@ -53,7 +53,7 @@ public final class Invocation implements IFactory {
         }
     }
 
-    /** The project's folder, where {@code sql/} and the built parts are. */
+    /** The project's folder, which contains {@code sql/} and the built artifacts. */
     public static Path home() {
         return Optional.ofNullable(System.getProperty("outbox.home"))
                 .map(Path::of)

@@ -4,10 +4,10 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 
 /**
- * Takes signals without the JVM's shutdown, which would fix the exit code.
+ * Handles signals without starting the JVM's shutdown, after which the exit code cannot be chosen.
  *
- * <p>{@code sun.misc.Signal} is the only way to do so, and exported for this use (JEP 260, module jdk.unsupported). It
- * is called by reflection, since the compiler warns of its name and cannot be told not to.
+ * <p>Only {@code sun.misc.Signal} can do that, and JEP 260 exports it for this use. It is called by reflection, because the
+ * compiler's warning about it cannot be suppressed.
  */
 final class Signals {
 

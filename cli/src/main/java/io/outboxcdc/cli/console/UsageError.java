@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Arguments that make no sense, told by the mixins that declare them. */
+/** Creates errors for invalid arguments, for the mixins that declare them. */
 public final class UsageError {
 
     private UsageError() {}

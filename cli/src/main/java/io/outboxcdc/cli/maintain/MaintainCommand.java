@@ -35,7 +35,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** Runs one round of upkeep. */
+/** Runs maintenance once. */
 @Command(
         name = "maintain",
         description = {
@@ -50,7 +50,7 @@ public final class MaintainCommand implements Callable<Integer> {
 
     private static final String LETTERS_UNREAD = "cannot read the dead letters, so rows that may have one are kept. ";
 
-    /** An outbox of the relay has none of the upkeep's functions. */
+    /** The relay's outbox has no maintenance functions. */
     private static final Set<String> NOT_THERE = Set.of(UNDEFINED_FUNCTION, UNDEFINED_TABLE);
 
     @Mixin

@@ -12,22 +12,22 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.StringJoiner;
 
-/** Prints events as they arrive, one line each, under one head line, and a line where another day begins. Thread-safe. */
+/** Prints a table with one line per event, and a line whenever the date changes. Thread-safe. */
 public final class LiveTable {
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
     private static final Set<Integer> NUMBERS = Set.of(2, 6);
 
-    /** A UUID fits; one endless key is not to push the others off the screen. */
+    /** The maximum column width. It fits a UUID, and keeps a very long key from pushing other columns off the screen. */
     private static final int WIDEST = 40;
 
     private final PrintWriter out;
     private LocalDate day;
     private boolean headPrinted;
-    /** Of each column; one grows with what is longer and stays so, since nobody knows beforehand how long keys are. */
+    /** Column widths. They only grow, because the length of later keys is unknown. */
     private final int[] widths = {12, 21, 4, 10, 22, 36, 5};
 
-    /** @param today a day that a reader takes for granted */
+    /** @param today the date that needs no date line */
     public LiveTable(PrintWriter out, LocalDate today) {
         this.out = out;
         this.day = today;
@@ -36,8 +36,8 @@ public final class LiveTable {
     /**
      * Prints one event.
      *
-     * @param time what stands in the first column
-     * @param latencyMillis how long it was on its way; empty when that is not known
+     * @param time the value of the first column
+     * @param latencyMillis its delivery latency; empty if unknown
      */
     public synchronized void print(LocalDateTime time, ArrivedEvent event, OptionalLong latencyMillis) {
         if (!headPrinted) {

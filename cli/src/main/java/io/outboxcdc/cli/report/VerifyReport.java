@@ -15,10 +15,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** For a person: the numbers, and the first few events of each kind. */
+/** The text report: the counts, and the first few events of each kind of finding. */
 public final class VerifyReport implements FindingSink {
 
-    /** As many as fit on a screen together. */
+    /** The events shown per kind of finding, so that the report fits on a screen. */
     private static final int SHOWN = 10;
 
     private final Map<Kind, List<String>> examples = new EnumMap<>(Kind.class);
@@ -48,7 +48,7 @@ public final class VerifyReport implements FindingSink {
         return "  %s-%d offset %d".formatted(at.topic(), at.partition(), at.offset());
     }
 
-    /** Prints all of it. */
+    /** Prints the report. */
     public void print(PrintWriter out, VerifyResult result, boolean atLeastOnce) {
         line(out, "rows compared", result.tally().committed());
         line(out, "records read", result.records());

@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * For a program: one JSON object with all findings. They wait in a file without a name, since the numbers come first and
- * there may be as many findings as rows. Throws {@link UncheckedIOException} when a file cannot be written.
+ * The JSON report, with all findings. They are buffered in an unnamed temporary file, because the counts come first and there
+ * can be as many findings as rows. Throws {@link UncheckedIOException} if a file cannot be written.
  */
 public final class JsonReport implements FindingSink, AutoCloseable {
 
@@ -35,7 +35,7 @@ public final class JsonReport implements FindingSink, AutoCloseable {
     private final Map<String, Place> abandoned = new LinkedHashMap<>();
     private JsonGenerator findings;
 
-    /** Findings wait in this folder. */
+    /** Buffers the findings in this folder. */
     public JsonReport(Path folder) {
         try {
             waiting = FileChannel.open(

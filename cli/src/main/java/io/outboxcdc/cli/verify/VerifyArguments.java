@@ -97,10 +97,10 @@ final class VerifyArguments {
     private @Nullable Path tempFolder;
 
     /**
-     * What these options ask for.
+     * Converts the arguments to options.
      *
      * @param client properties of Kafka clients
-     * @throws ParameterException when one cannot be used
+     * @throws ParameterException if an argument is invalid
      */
     VerifyOptions options(Properties client) {
         Instant now = Instant.now();
@@ -147,7 +147,7 @@ final class VerifyArguments {
         }
         Duration span = value("--look-back", lookBack, Values::duration);
         Instant begin = from.orElseThrow(() -> usage("--look-back requires --since."));
-        // So far back is everything, and may be beyond what the server takes for a time.
+        // A time before 1970 excludes nothing, and can be out of the server's range.
         return Optional.of(begin.minus(span)).filter(Instant.EPOCH::isBefore);
     }
 

@@ -1,5 +1,6 @@
-/** The check of a running pipeline: reads rows and records, and lets {@code io.outboxcdc.client.ledger} judge them. */
+/** The {@code verify} command, which compares the rows of a running pipeline with its records. */
 @NullMarked
 package io.outboxcdc.cli.verify;
 
 import org.jspecify.annotations.NullMarked;
+

@@ -1,6 +1,6 @@
 package io.outboxcdc.bench;
 
-/** A measurement that did not come to its end. */
+/** A benchmark did not complete. */
 public final class BenchmarkException extends RuntimeException {
 
     BenchmarkException(RouterCase work, Contender contender, Throwable cause) {

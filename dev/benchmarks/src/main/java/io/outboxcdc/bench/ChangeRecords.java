@@ -11,13 +11,12 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Change records of new outbox rows, in the shape in which Debezium's PostgreSQL connector delivers them. The rows are
- * made once; the record around a row is made anew each time, since the stock router writes into its headers. Not
- * thread-safe.
+ * Change records for outbox inserts, as Debezium's PostgreSQL connector emits them. Rows are reused, but each record is new,
+ * because the stock router modifies its headers. Not thread-safe.
  */
 final class ChangeRecords {
 
-    /** So many that rows differ, so few that they stay in the processor's cache. */
+    /** Enough rows for some variety, and few enough to stay in the CPU cache. */
     private static final int ROWS = 64;
 
     private static final Schema ROW = SchemaBuilder.struct()

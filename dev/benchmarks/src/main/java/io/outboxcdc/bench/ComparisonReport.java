@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** A comparison as a person and as a program reads it. */
+/** Formats a comparison as text or JSON. */
 public final class ComparisonReport {
 
     private final Effort effort;

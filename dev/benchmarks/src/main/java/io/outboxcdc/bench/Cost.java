@@ -1,7 +1,7 @@
 package io.outboxcdc.bench;
 
 /**
- * What a router takes for one record, the making of the record included.
+ * A router's cost per record, including the creation of the input record.
  *
  * @param nanos median time, in nanoseconds
  * @param bytes median allocation, in bytes

@@ -2,12 +2,12 @@ package io.outboxcdc.bench;
 
 /** How long to measure. */
 public enum Effort {
-    /** Enough to see that everything runs, and whether a ratio is far off. */
+    /** A smoke test, which shows only large differences. */
     QUICK(1, 4, 3, 200),
-    /** Enough to rely on, on a machine that does nothing else. */
+    /** Gives reliable results on an idle machine. */
     FULL(3, 5, 8, 300);
 
-    /** How many JVMs measure each router; they take turns, so that a slow minute of the machine hits both. */
+    /** The number of JVMs per router. The routers alternate, so that a slow period of the machine affects both. */
     final int rounds;
 
     final int warmups;

@@ -13,7 +13,7 @@ import org.openjdk.jmh.annotations.State;
 
 import java.util.concurrent.TimeUnit;
 
-/** One record through one router, the making of the record included. Run by {@link RouterComparison}. */
+/** Creates one record and routes it. Run by {@link RouterComparison}. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -38,7 +38,7 @@ public class RouterBenchmark {
         router = contender.router(work);
     }
 
-    /** Returns what was made of the record, so that nothing is optimised away. */
+    /** Returns the routed record, so that the JIT compiler cannot remove the work. */
     @Benchmark
     public SourceRecord route() {
         return router.apply(records.next());

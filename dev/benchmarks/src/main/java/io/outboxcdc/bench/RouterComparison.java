@@ -22,12 +22,12 @@ import java.util.function.Consumer;
 import java.util.stream.DoubleStream;
 
 /**
- * Measures both routers on the same records, each in JVMs of its own, in turns. A router is given a fresh record each
- * time, so both pay for making it; ratios are therefore a little nearer to 1 than those of the routers alone.
+ * Measures both routers on the same records, alternating between separate JVMs. Both timings include creating the input record,
+ * so the ratios are slightly closer to 1 than those of the routers alone.
  */
 public final class RouterComparison {
 
-    /** The worker's defaults matter little here; a small heap and the plainest collector disturb least. */
+    /** A small heap and the serial collector cause the least noise. The worker's defaults matter little here. */
     static final List<String> JVM_OPTIONS = List.of("-Xms512m", "-Xmx512m", "-XX:+UseSerialGC");
 
     private static final String ALLOCATION = "gc.alloc.rate.norm";
@@ -36,9 +36,9 @@ public final class RouterComparison {
     private final Consumer<String> progress;
 
     /**
-     * Prepares a comparison; {@link #run} measures.
+     * Prepares a comparison, which {@link #run} starts.
      *
-     * @param progress is told, in a few words, what is measured next
+     * @param progress receives a short description before each measurement
      */
     public RouterComparison(Effort effort, Consumer<String> progress) {
         this.effort = effort;
@@ -120,7 +120,7 @@ public final class RouterComparison {
         return Objects.requireNonNull(iteration.getSecondaryResults().get(name)).getScore();
     }
 
-    /** One disturbed iteration does not move it, as it would move the mean. */
+    /** Unlike the mean, the median is unaffected by one noisy iteration. */
     private static double median(DoubleStream scores) {
         double[] sorted = scores.sorted().toArray();
         return Arrays.stream(sorted, (sorted.length - 1) / 2, sorted.length / 2 + 1)

@@ -1,8 +1,9 @@
 /**
- * Measures Debezium's outbox event router and ours beside each other. May depend on the router, on what a worker brings,
- * and on JMH; nothing but the command line may depend on it.
+ * Benchmarks our router against Debezium's. It may depend on the router, a worker's libraries and JMH. Only the command line
+ * may depend on it.
  */
 @NullMarked
 package io.outboxcdc.bench;
 
 import org.jspecify.annotations.NullMarked;
+

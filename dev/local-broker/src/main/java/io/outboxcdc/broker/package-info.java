@@ -1,5 +1,6 @@
-/** What runs inside a broker's process. Its jar lies beside Kafka's. */
+/** The code that runs in a broker's process, with Kafka on its class path. */
 @NullMarked
 package io.outboxcdc.broker;
 
 import org.jspecify.annotations.NullMarked;
+

@@ -131,8 +131,8 @@ public final class Actions {
         if (stored.isPresent() && isOfOtherWal(slot)) {
             plan = plan.seenAhead(stored.get());
         }
-        // A new task would fail for the same reason, and the next try come the later. Whether the monitor itself can
-        // reach Kafka says nothing of the task: its own address or login may be wrong.
+        // During an outage, a restart would fail and only increase the backoff. The monitor's own access to Kafka is
+        // no evidence, because its address or login may be wrong.
         boolean canComeUp = slot.observation().connectReadsKafka() && databaseAnswers(slot);
         if (settings.restart() && ((failed && canComeUp) || stuck) && plan.isDue(now)) {
             plan = plan.restarted(now);

@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When a failed connector is started again: after 5 s, then 30 s, 2, 5 and 15 minutes. The count begins anew after half an
- * hour in health, and when the database was started: what failed before says nothing of now. Immutable.
+ * The backoff for restarting a failed connector: 5 s, 30 s, then 2, 5 and 15 minutes. It resets after 30 healthy minutes, and
+ * after a database restart, which makes earlier failures irrelevant. Immutable.
  *
- * @param tries restarts since the connector was last healthy for long
- * @param failedSince when the present failure was first seen
- * @param healthySince since when it has been healthy
- * @param recent the times of restarts, the last 15 minutes of them
- * @param standstill since when its reader had stood still, when it was last started again for that
- * @param ahead the stored position that was last seen to lie ahead of the server's WAL
- * @param database when the database was started, as last seen
- * @param source where the connector reads from; empty in files of former versions
+ * @param tries the restarts since the last reset
+ * @param failedSince when the current failure was first seen
+ * @param healthySince when the connector became healthy
+ * @param recent the times of the restarts in the last 15 minutes
+ * @param standstill the start of the last stall that caused a restart
+ * @param ahead the last stored offset that was seen ahead of the server's WAL
+ * @param database the database's start time, as last seen
+ * @param source the database that the connector reads; empty in files of earlier versions
  */
 public record RestartPlan(
         int tries,
@@ -32,10 +32,10 @@ public record RestartPlan(
         Optional<Source> source) {
 
     /**
-     * What the connector's settings said when the slot got a reader.
+     * The connector's database at the time when the slot became active.
      *
-     * @param reader the process that serves it
-     * @param address of the database, as the connector calls it
+     * @param reader the walsender's process id
+     * @param address the database's address in the connector's configuration
      */
     public record Source(int reader, String address) {}
 
@@ -76,7 +76,7 @@ public record RestartPlan(
 
     /** The plan after the connector was seen failed. */
     RestartPlan failed(Instant now) {
-        // One that lies ahead is of a clock that was set back since.
+        // A time in the future means that the clock has moved back.
         Instant since = failedSince.filter(time -> !time.isAfter(now)).orElse(now);
         return new RestartPlan(
                 tries, Optional.of(since), Optional.empty(), recentAt(now), standstill, ahead, database, source);
@@ -96,7 +96,7 @@ public record RestartPlan(
         return new RestartPlan(tries + 1, Optional.empty(), Optional.empty(), all, standstill, ahead, database, source);
     }
 
-    /** The plan after a reader was started again for a standstill that had begun then. */
+    /** The plan after a restart for a stall that began at this time. */
     RestartPlan restartedFor(Instant begin) {
         return new RestartPlan(tries, failedSince, healthySince, recent, Optional.of(begin), ahead, database, source);
     }
@@ -107,7 +107,7 @@ public record RestartPlan(
                 tries, failedSince, healthySince, recent, standstill, Optional.of(position), database, source);
     }
 
-    /** The plan after the database answered, which was started then. */
+    /** The plan after the database reported this start time. */
     RestartPlan seenDatabase(Instant started) {
         boolean startedSince = database.isPresent() && !database.get().equals(started);
         return new RestartPlan(
@@ -121,7 +121,7 @@ public record RestartPlan(
                 source);
     }
 
-    /** The plan after the slot was seen with a reader; settings that were changed since it came are not its own. */
+    /** Records the address only for a new walsender, because a later configuration change does not apply to an existing one. */
     RestartPlan seenReader(int reader, String address) {
         return source.filter(known -> known.reader() == reader).isPresent()
                 ? this
@@ -136,7 +136,7 @@ public record RestartPlan(
                         Optional.of(new Source(reader, address)));
     }
 
-    /** Whether the connector was led to another database after it had read the slot. */
+    /** Whether the connector was pointed at another database after it had read the slot. */
     boolean readsElsewhere(String address) {
         return source.filter(known -> !known.address().equals(address)).isPresent();
     }

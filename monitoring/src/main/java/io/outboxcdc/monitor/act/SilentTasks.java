@@ -11,17 +11,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Finds tasks that have died while Kafka Connect goes on saying RUNNING; docs/concepts/design-choices.md#the-monitor-takes-only-safe-actions says how that comes about. Not
- * thread-safe.
+ * Finds dead tasks that Kafka Connect still reports as RUNNING. For the cause, see
+ * docs/concepts/design-choices.md#the-monitor-takes-only-safe-actions. Not thread-safe.
  */
 final class SilentTasks {
 
-    /** Twice as long as the shipped connector waits for a silent database before it connects anew. */
+    /** Twice the time after which the shipped connector reconnects to an unresponsive database. */
     private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
 
     private final Map<String, Instant> silentSince = new HashMap<>();
 
-    /** To be asked at every sample, since one in which the task has an excuse begins the time anew. */
+    /** Call this for every sample, because a sample that explains the inactive slot resets the timer. */
     boolean seemsDead(Instant now, SlotStatus slot, ConnectorFacts connector) {
         String key = slot.expected().key();
         if (slot.finding().state() != SlotState.INACTIVE
@@ -34,7 +34,7 @@ final class SilentTasks {
         return Duration.between(since, now).compareTo(MAX_SILENCE) >= 0;
     }
 
-    /** One that has never read may be taking a snapshot; and a standby's copy of a slot has no reader. */
+    /** A task that has never streamed may be taking a snapshot, and a standby's copy of a slot is never active. */
     private static boolean couldRead(Observation sample) {
         return sample.memory().lastActive().isPresent() && sample.connectReadsKafka() && sample.isExpectedPrimary();
     }

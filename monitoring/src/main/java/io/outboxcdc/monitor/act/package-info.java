@@ -1,5 +1,6 @@
-/** What the monitor does by itself. Only what cannot lose an event; moving or dropping a slot is nobody's but a person's. */
+/** The monitor's automatic actions. None can lose an event: only an operator advances or drops a slot. */
 @NullMarked
 package io.outboxcdc.monitor.act;
 
 import org.jspecify.annotations.NullMarked;
+

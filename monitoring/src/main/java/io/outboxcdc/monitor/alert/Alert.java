@@ -12,13 +12,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * One alert that was raised.
+ * A firing or resolved alert.
  *
- * @param labels what it is about
- * @param detail what was found, and what to do; how it stands now when it has ended; without secrets; one thing to say a line
- * @param reason why it goes on; with another one it is told anew
- * @param since when its condition began to hold
- * @param resolved when its condition ceased to hold; empty while it goes on
+ * @param labels identify its subject
+ * @param detail the finding and the remedy or, once resolved, the current state; one statement per line, without secrets
+ * @param reason its cause; the alert is sent again when that changes
+ * @param since when its condition became true
+ * @param resolved when its condition cleared; empty while it fires
  */
 public record Alert(
         AlertRule rule,
@@ -37,15 +37,12 @@ public record Alert(
         return rule.alertName() + labels;
     }
 
-    /** What is grouped into one message: everything about one database, or one Connect cluster. */
+    /** Alerts about the same database or Connect cluster form a group, which is sent as one message. */
     public String group() {
         return labels.getOrDefault("database", labels.getOrDefault("cluster", ""));
     }
 
-    /**
-     * Alerts that are read together, in their order: one fault raises several, and what one of them has said the next one about the same
-     * thing leaves out.
-     */
+    /** Removes the details that an earlier alert about the same subject already has, because one fault raises several alerts. */
     public static List<Alert> withoutRepeats(List<Alert> alerts) {
         Set<String> said = new HashSet<>();
         return alerts.stream()
@@ -60,7 +57,7 @@ public record Alert(
         return new Alert(rule, labels, other, reason, since, resolved);
     }
 
-    /** In one line. */
+    /** The alert as one line of text. */
     public String line() {
         return (resolved.isPresent() ? "RESOLVED " : rule.severity().name() + " ") + rule.alertName()
                 + (labels.isEmpty() ? "" : " " + labels)
@@ -68,7 +65,7 @@ public record Alert(
                 + rule.summary() + "." + (text().isEmpty() ? "" : " " + text());
     }
 
-    /** What there is to say beside the summary: what was found and what to do, or since when it is over. */
+    /** The text after the summary: the finding and the remedy, or the time at which it resolved. */
     public String text() {
         String found = detail.lines().collect(Collectors.joining(" "));
         return resolved.map(end -> ("It ended at " + end.truncatedTo(ChronoUnit.SECONDS) + ". " + found).strip())

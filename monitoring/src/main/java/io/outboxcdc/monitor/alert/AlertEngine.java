@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which alerts there are. A condition has to hold for its rule's time before the alert begins, and has to be gone for a
- * while before it ends: a value that sways around a bound is one alert. Not thread-safe.
+ * Decides which alerts fire. A condition must hold for its rule's duration before the alert fires, and stay clear for a while
+ * before it resolves, so a value that oscillates around a threshold causes one alert. Not thread-safe.
  */
 public final class AlertEngine {
 
@@ -35,12 +35,12 @@ public final class AlertEngine {
     public record Settings(Duration resolveAfter, Map<String, Duration> holds, Set<String> disabled) {}
 
     /**
-     * A condition that holds or held, for the state file.
+     * A current or recent condition, as stored in the state file.
      *
-     * @param holding since when it has held
-     * @param gone since when it has not held any more
-     * @param firing whether the alert has begun
-     * @param reason why it holds
+     * @param holding when it became true
+     * @param gone when it cleared
+     * @param firing whether the alert has fired
+     * @param reason its cause
      */
     public record Track(
             AlertRule rule,
@@ -59,7 +59,7 @@ public final class AlertEngine {
             return new Alert(rule, labels, text, reason.told(), holding, resolved);
         }
 
-        /** A clock that was set back must not put the end off. */
+        /** A clock that moved back must not delay the resolution. */
         private Instant goneSince(Instant now) {
             return gone.filter(time -> !time.isAfter(now)).orElse(now);
         }
@@ -73,18 +73,18 @@ public final class AlertEngine {
         }
     }
 
-    /** What an alert says beside its rule. */
+    /** Supplies the detail text of alerts. */
     @FunctionalInterface
     public interface Details {
 
         /**
-         * What was found, and what to do; when it is over, how it stands now. One thing to say a line.
+         * The finding and the remedy or, for a resolved alert, the current state. One statement per line.
          *
          * @param labels what the alert is about
          */
         String of(AlertRule rule, Map<String, String> labels, boolean over);
 
-        /** Why the condition holds, where there are several reasons with a remedy each: the same words as long as it is the same. */
+        /** The cause, for a condition whose causes have different remedies. The text must not vary while the cause stays the same. */
         default String reason(AlertRule rule, Map<String, String> labels) {
             return "";
         }
@@ -101,8 +101,8 @@ public final class AlertEngine {
     }
 
     /**
-     * Goes on where a former run ended. What had not lasted long enough for an alert then begins anew after a longer time away,
-     * in which nobody saw whether it went on.
+     * Restores the previous run's state. After a long downtime, pending conditions restart their timers, because they were not
+     * observed.
      */
     public void restore(List<Track> saved, Duration away) {
         saved.stream()
@@ -110,7 +110,7 @@ public final class AlertEngine {
                 .forEach(track -> tracks.put(track.key(), track));
     }
 
-    /** The alerts after a sample: those that go on, and once those that have just ended. */
+    /** Returns the firing alerts, and those that this sample resolved. */
     public List<Alert> evaluate(Instant now, List<Measurement> measurements, Details details) {
         MeasurementIndex measured = new MeasurementIndex(measurements);
         List<Alert> alerts = new ArrayList<>();
@@ -127,10 +127,11 @@ public final class AlertEngine {
                 }
             }
         }
-        // The rest holds no more, or is no longer measured: a slot that the configuration names no more.
+        // The remaining conditions have cleared or are no longer measured, as for a slot that was removed from the
+        // configuration.
         for (Track track : tracks.values()) {
             if (!track.firing()) {
-                // One sample that cannot be read must not begin the wait anew.
+                // One unreadable sample must not reset the timer.
                 Instant unseen = track.goneSince(now);
                 if (isUnknown(track, measured) && Duration.between(unseen, now).compareTo(UNSEEN) <= 0) {
                     after.put(track.key(), track.afterGone(unseen));
@@ -158,7 +159,7 @@ public final class AlertEngine {
         return alerts;
     }
 
-    /** Old advice beside what is well again would send people the wrong way. */
+    /** Once the condition has cleared, the earlier remedy would be misleading. */
     private static String detail(Track track, Details details) {
         return track.gone()
                 .map(since -> "The condition has been clear since " + since.truncatedTo(ChronoUnit.SECONDS) + ".\n"
@@ -166,7 +167,7 @@ public final class AlertEngine {
                 .orElseGet(() -> (track.reason().changed() ? "The cause has changed.\n" : "") + track.detail());
     }
 
-    /** Nobody knows that it is well again, and what was found last stands. */
+    /** Whether the condition's source is unreadable, in which case the last finding remains in effect. */
     private static boolean isUnknown(Track track, MeasurementIndex measured) {
         return track.rule()
                 .unknown()
@@ -175,7 +176,7 @@ public final class AlertEngine {
     }
 
     private Track holding(Instant now, AlertRule rule, Subject subject, Optional<Track> before, Details details) {
-        // A clock that was set back must not put the alert off.
+        // A clock that moved back must not delay the alert.
         Instant since =
                 before.map(Track::holding).filter(time -> !time.isAfter(now)).orElse(now);
         Duration hold = settings.holds().getOrDefault(rule.alertName(), rule.hold());

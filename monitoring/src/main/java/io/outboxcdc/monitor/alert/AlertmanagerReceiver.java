@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Sends alerts to Alertmanager's API v2, which ends alerts that it does not hear of: so they are sent again and again. */
+/** Sends alerts to Alertmanager's API v2. They are resent periodically, because Alertmanager resolves an alert that is not refreshed. */
 public final class AlertmanagerReceiver implements Receiver {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Longer than the time for which Alertmanager gathers alerts: one that is over by then is told to nobody. */
+    /** Longer than Alertmanager's group wait. It sends no notification for an alert that resolves within that wait. */
     private static final Duration TOLD_WITHIN = Duration.ofMinutes(2);
 
     private final HttpPost post;

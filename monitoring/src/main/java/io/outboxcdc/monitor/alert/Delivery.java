@@ -21,15 +21,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What one receiver has to be told: each alert once when it begins, once when it goes on for another reason, and once when it
- * ends, in one message for each group. What is not taken is sent again, also when it is over by then; what was taken, and what
- * was not, is remembered over a restart. Thread-safe: samples bring news while the receiver is told.
+ * Tracks the notifications for one receiver. An alert is sent when it fires, when its cause changes and when it resolves, in
+ * one message per group. A failed message is retried even if the alert has resolved, and both sent and pending alerts survive a
+ * restart. Thread-safe, because samples arrive during a send.
  */
 public final class Delivery {
 
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
 
-    /** Short, since a new alert waits it out too, whatever it was that the receiver did not take before. */
+    /** The maximum backoff. It is short, because it also delays new alerts. */
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(5), LONGEST_PAUSE);
@@ -41,7 +41,7 @@ public final class Delivery {
     private final Map<String, Alert> begun = new LinkedHashMap<>();
     private final Map<String, Alert> ended = new LinkedHashMap<>();
     private final Set<String> refused = new HashSet<>();
-    /** When each group was told last. */
+    /** When each group was last sent. */
     private final Map<String, Instant> toldAt = new HashMap<>();
 
     private List<Alert> current = List.of();
@@ -51,18 +51,18 @@ public final class Delivery {
     private record Message(String group, List<Alert> alerts) {}
 
     /**
-     * What has to survive a restart.
+     * The state that survives a restart.
      *
-     * @param told keys of the alerts that the receiver knows of and takes for going on, with the reason that it knows
-     * @param waiting beginnings and ends that it does not know of yet
+     * @param told the cause last sent for each firing alert, by the alert's key
+     * @param waiting the firing and resolved alerts that have not been sent yet
      */
     public record Saved(Map<String, String> told, List<Alert> waiting) {
 
-        /** Of a receiver that was not there before. */
+        /** The state of a new receiver. */
         public static final Saved NONE = new Saved(Map.of(), List.of());
     }
 
-    /** What this receiver is to be told. */
+    /** Tracks notifications for this receiver. */
     public Delivery(Receiver receiver, InstantSource clock) {
         this.receiver = receiver;
         this.clock = clock;
@@ -80,16 +80,16 @@ public final class Delivery {
         return new Saved(Map.copyOf(told), waiting);
     }
 
-    /** Goes on where a former run ended. */
+    /** Restores the previous run's state. */
     public synchronized void restore(Saved saved) {
         told.putAll(saved.told());
         saved.waiting().forEach(alert -> (alert.resolved().isPresent() ? ended : begun).put(alert.key(), alert));
     }
 
     /**
-     * Notes what a sample has found.
+     * Records the result of a sample.
      *
-     * @param alerts all that go on, and those that have just ended
+     * @param alerts the firing alerts, and those that have just resolved
      */
     public synchronized void take(List<Alert> alerts) {
         current = alerts;
@@ -109,16 +109,15 @@ public final class Delivery {
             }
         }
         known.addAll(ended.keySet());
-        // What a change of the configuration has ended without a word would be taken for told when it comes again.
+        // Forget alerts that a configuration change removed, or they would count as sent when they fire again.
         told.keySet().retainAll(known);
         begun.keySet().retainAll(known);
     }
 
     /**
-     * Sends one message, if one is due: not before a pause is over after a message that was not taken. To be called by one
-     * thread.
+     * Sends one message, if one is due and the backoff after a failure has passed. Only one thread may call this.
      *
-     * @return whether one was taken; there may be more then
+     * @return whether the receiver accepted a message, in which case more may be due
      */
     public boolean sendNext() {
         Optional<Message> next = next();
@@ -142,7 +141,7 @@ public final class Delivery {
         }
         Map<String, List<Alert>> groups = due(
                 current.stream().filter(alert -> isToRepeat(now, alert.group())).toList());
-        // One message that is refused for good must not hold up those about other databases.
+        // A message that is always rejected must not block those about other databases.
         return groups.entrySet().stream()
                 .min(Comparator.<Map.Entry<String, List<Alert>>, Boolean>comparing(
                                 group -> refused.contains(group.getKey()))
@@ -150,7 +149,7 @@ public final class Delivery {
                 .map(group -> new Message(group.getKey(), group.getValue()));
     }
 
-    /** Also after the clock was set back, since Alertmanager ends what it does not hear of. */
+    /** Also true after the clock moved back, because Alertmanager resolves alerts that are not refreshed. */
     private boolean isToRepeat(Instant now, String group) {
         return receiver.wantsRepeats()
                 && Duration.between(toldAt.getOrDefault(group, Instant.EPOCH), now)
@@ -189,7 +188,7 @@ public final class Delivery {
         refused.remove(message.group());
         toldAt.put(message.group(), clock.instant());
         for (Alert alert : message.alerts()) {
-            // A sample may have brought other news of the same alert meanwhile.
+            // A sample may have updated the same alert during the send.
             if (alert.resolved().isPresent()) {
                 told.remove(alert.key());
                 ended.remove(alert.key(), alert);

@@ -9,10 +9,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
-/** Posts JSON. Messages of its errors leave the path of the URL out, since webhooks have their secret in it. */
+/** Posts JSON. Error messages omit the URL's path, which contains a webhook's secret. */
 final class HttpPost {
 
-    /** Long, since one that has taken a message and answers later gets it again. */
+    /** The timeout is long, because a receiver that responds after it gets a duplicate. */
     private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(30);
 
     private static final int FIRST_REFUSAL = 300;
@@ -33,7 +33,7 @@ final class HttpPost {
             status = BoundedHttp.send(request, BodyHandlers.discarding(), ANSWERED_WITHIN)
                     .statusCode();
         } catch (IOException | IllegalArgumentException e) {
-            // The JDK's client refuses some URLs only when it is asked, and names them whole.
+            // The JDK's client rejects some URLs only at request time, with a message that quotes the whole URL.
             throw new IOException(
                     url.getHost() + " is unreachable (" + e.getClass().getSimpleName() + ")");
         }

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Why an alert goes on. When Kafka is back and somebody has stopped the connector meanwhile, the slot still has no reader, and
- * what people were told to do is wrong: they are told anew, once the other reason has lasted.
+ * The cause of a firing alert. It can change: Kafka recovers, for example, but an operator has stopped the connector, so the
+ * slot stays inactive. The earlier remedy is then wrong, and the alert is sent again once the new cause has persisted.
  *
- * @param told what people know; empty when there is but one reason
- * @param found what was found last
- * @param since when that began
- * @param changed whether people were told another one before
+ * @param told the reported cause; empty if the rule has only one
+ * @param found the latest cause
+ * @param since when the latest cause was first seen
+ * @param changed whether another cause was reported earlier
  */
 public record Reason(String told, String found, Instant since, boolean changed) {
 

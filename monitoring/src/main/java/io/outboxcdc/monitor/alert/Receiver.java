@@ -3,13 +3,13 @@ package io.outboxcdc.monitor.alert;
 import java.io.IOException;
 import java.util.List;
 
-/** Takes alerts to where people are. */
+/** A destination for alerts. */
 public interface Receiver {
 
     /** Names it in the log and in the state file. */
     String name();
 
-    /** Whether it wants alerts that go on again and again, since it forgets them otherwise. */
+    /** Whether firing alerts must be resent periodically, because the receiver expires them. */
     default boolean wantsRepeats() {
         return false;
     }
@@ -17,7 +17,7 @@ public interface Receiver {
     /**
      * Sends one group's alerts in one message.
      *
-     * @throws IOException when it was not taken; it is sent again later
+     * @throws IOException if the message was not accepted; it is retried later
      */
     void send(String group, List<Alert> alerts) throws IOException;
 }

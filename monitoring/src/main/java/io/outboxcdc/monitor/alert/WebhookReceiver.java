@@ -52,7 +52,7 @@ public final class WebhookReceiver implements Receiver {
         post.json(message.toString());
     }
 
-    /** With the way to the steps: a chat shows nothing else of the message. */
+    /** Includes the runbook link, because a chat service shows only this text. */
     private String text(List<Alert> alerts) {
         return Alert.withoutRepeats(alerts).stream()
                 .map(alert -> alert.line() + (alert.resolved().isPresent() ? "" : " What to do: " + page(alert)))

@@ -1,8 +1,6 @@
-/**
- * Alert rules, declared once: the Prometheus file is written from them, and the monitor itself evaluates the same ones on
- * the same measurements.
- */
+/** Evaluates the alert rules and sends the alerts. The Prometheus rule file is generated from the same rules. */
 @NullMarked
 package io.outboxcdc.monitor.alert;
 
 import org.jspecify.annotations.NullMarked;
+

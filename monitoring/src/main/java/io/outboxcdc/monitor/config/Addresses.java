@@ -6,7 +6,7 @@ import java.net.URI;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** Where others are to be reached, as far as that can be judged without calling them. */
+/** Validates the addresses of other services, without connecting to them. */
 final class Addresses {
 
     private static final String SERVERS = "bootstrap.servers";
@@ -35,9 +35,9 @@ final class Addresses {
     }
 
     /**
-     * The address of a web server, or an empty one after a problem.
+     * Parses an HTTP URL. An invalid one is reported as a problem, and yields an empty URI.
      *
-     * @param login where its login belongs
+     * @param login where to configure the credentials instead
      */
     URI web(String key, String text, String login) {
         try {

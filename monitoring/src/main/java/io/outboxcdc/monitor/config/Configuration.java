@@ -51,12 +51,12 @@ public record Configuration(
     public record Actions(boolean restart, boolean heartbeat, long heartbeatBytes, boolean stop, boolean keep) {}
 
     /**
-     * A database whose upkeep the monitor runs.
+     * A database for which the monitor runs maintenance.
      *
-     * @param database as the configuration calls it
+     * @param database its label in the configuration
      * @param password never shown
-     * @param interval the pause between two rounds
-     * @param inboxConsumers whose claims are forgotten after {@code inboxWindow}; mostly none
+     * @param interval the delay between runs
+     * @param inboxConsumers the consumers whose claims are deleted after {@code inboxWindow}; usually none
      */
     public record UpkeepTarget(
             String database,

@@ -34,17 +34,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Reads the configuration file, a properties file, and says all that is wrong with it. */
+/** Reads the monitor's properties file, and reports all its problems together. */
 public final class ConfigurationReader {
 
     private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(100);
     private static final String NAME = "(\"([^\"]|\"\")+\"|[\\p{L}_][\\p{L}\\p{N}_$]*)";
     private static final Pattern TABLE = Pattern.compile(NAME + "\\." + NAME);
 
-    /** What is set for one database or cluster. */
+    /** Matches the options of one database or cluster. */
     private static final Pattern NAMED = Pattern.compile("(?:database|connect)\\.([^.]+)\\..+");
 
-    /** Has to be said: a forgotten option would be a slot that nobody watches. */
+    /** A database without slots needs this explicit value, so that a forgotten option cannot leave a slot unmonitored. */
     private static final String NO_SLOT = "none";
 
     private static final String KAFKA = ".kafka.";
@@ -312,7 +312,7 @@ public final class ConfigurationReader {
                 disabled);
     }
 
-    /** Taken out of alerts wherever they stand, so a name or a number among them would make the alerts unreadable. */
+    /** The values to redact from alerts. Every occurrence is removed, so including a name or a number would make alerts unreadable. */
     private Set<String> secrets() {
         Set<String> secrets = new HashSet<>();
         entries.all().forEach((key, value) -> {

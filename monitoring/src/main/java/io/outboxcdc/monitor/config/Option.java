@@ -172,7 +172,7 @@ enum Option {
             "on",
             "Record skipped events in `outbox_slot`, so that retention keeps them until they are replayed.");
 
-    /** What a value has to look like. */
+    /** The type of an option's value. */
     enum Kind {
         TEXT,
         SECRET,
@@ -203,7 +203,7 @@ enum Option {
         return kind;
     }
 
-    /** The value without an entry; empty when there has to be one. */
+    /** The default value; empty if the option is required. */
     Optional<String> byDefault() {
         return byDefault;
     }
@@ -221,7 +221,7 @@ enum Option {
         return full;
     }
 
-    /** Whether a key of a file is one of this option, whatever the names. */
+    /** Whether a key in the file sets this option, for any database, slot or cluster. */
     boolean matches(String entry) {
         String pattern = Pattern.quote(key).replace("<setting>", "\\E.+\\Q").replaceAll("<[a-z]+>", "\\\\E[^.]+\\\\Q");
         return entry.matches(pattern);

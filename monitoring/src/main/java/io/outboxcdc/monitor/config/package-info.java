@@ -1,5 +1,6 @@
-/** The one configuration file: every option declared once, all problems said at once. */
+/** Declares the monitor's options, and reads and validates its configuration file. */
 @NullMarked
 package io.outboxcdc.monitor.config;
 
 import org.jspecify.annotations.NullMarked;
+

@@ -18,7 +18,7 @@ public enum ChartRange {
         this.length = length;
     }
 
-    /** The one that a path ends with after {@code begin}; empty for any other path. */
+    /** The range that a path names after the prefix {@code begin}; empty for any other path. */
     static Optional<ChartRange> of(String path, String begin) {
         return Arrays.stream(values())
                 .filter(range -> path.equals(begin + range.suffix))

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Measurements as the client library of Prometheus has them. */
+/** Converts measurements to the model of the Prometheus client library. */
 final class Exposition {
 
     private Exposition() {}

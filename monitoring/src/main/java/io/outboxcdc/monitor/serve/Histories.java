@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The kept lines, thinned to as much as a chart can show. What is older is in Prometheus. Immutable. */
+/** The stored time series, downsampled for the charts. Prometheus has older data. Immutable. */
 public final class Histories {
 
     private static final int MOST_POINTS = 720;
@@ -38,7 +38,7 @@ public final class Histories {
     /** Held and unconfirmed bytes over the same times. */
     public record Line(List<Point> retained, List<Point> unconfirmed) {}
 
-    /** What is kept now, by the slot's key. Each sample has one, so it is thinned only when somebody looks. */
+    /** Wraps the current histories, by slot key. This runs for each sample, so downsampling waits until a chart is requested. */
     public static Histories of(Map<String, History> histories) {
         Map<String, Line> kept = new HashMap<>();
         histories.forEach((key, history) -> kept.put(
@@ -53,8 +53,8 @@ public final class Histories {
     }
 
     /**
-     * Of each span of time the highest value, which is what fills a disk, at the time of the span's last point: so lines of the same
-     * samples stay lines of the same times.
+     * Keeps the maximum of each time bucket, because peaks fill the disk. It gets the bucket's last timestamp, so that series
+     * from the same samples stay aligned.
      */
     private static List<Point> thinned(List<Point> points, ChartRange range) {
         if (points.isEmpty()) {

@@ -20,12 +20,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The project's documentation as it lies in the monitor's jar, under the same paths as in the project, and the scripts and
- * configurations that it sends people to. So the link of an alert opens what to do, also where no other host can be reached.
+ * Serves the manual, and the scripts and configurations that it links to, from the monitor's jar under their project paths. An
+ * alert's runbook link therefore works without access to another host.
  */
 public final class Manual {
 
-    /** Where the runbook is, below the monitor's own address: each alert rule has a section there. */
+    /** The runbook's path, relative to the monitor's URL. Each alert rule has a section there. */
     public static final String RUNBOOK = "docs/how-to/react-to-a-slot-alert.md";
 
     private static final Pattern PATH =
@@ -82,7 +82,7 @@ public final class Manual {
         return "# " + path.substring(1) + "\n\n" + fence + "\n" + code + "\n" + fence + "\n";
     }
 
-    /** What the monitor does not have, such as the notes of those who build it, is named and not linked. */
+    /** Turns links to files that the jar lacks, such as the contributing guide, into plain text. */
     private static Node withoutDeadLinks(String path, Node document) {
         URI base = URI.create(path);
         document.accept(new AbstractVisitor() {

@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What the monitor shows: its page, its metrics, its status.
+ * Serves the monitor's page, metrics and status.
  *
- * @param view           the last sample
- * @param started        when the monitor was
- * @param longestSilence after so long without a sample {@code /health/live} says that the monitor has to be started anew
+ * @param view the last sample
+ * @param started when the monitor started
+ * @param longestSilence the time without a sample after which {@code /health/live} fails
  */
 public record Pages(Supplier<View> view, InstantSource clock, Instant started, Duration longestSilence)
         implements ReadOnlyServer.Site {
@@ -42,7 +42,7 @@ public record Pages(Supplier<View> view, InstantSource clock, Instant started, D
         };
     }
 
-    /** No slots yet is not the same as no slots. */
+    /** Fails before the first sample, because an empty list would mean that there are no slots. */
     private static Answer status(View now) {
         String json = StatusJson.status(now);
         return now.equals(View.NONE) ? Answer.unavailable(JSON, json) : Answer.ok(JSON, json);

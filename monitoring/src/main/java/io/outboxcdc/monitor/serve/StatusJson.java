@@ -24,7 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The last sample as JSON: the status, whose form others rely on, and the detail, which is the page's own. */
+/** The last sample as JSON. The status is a stable API, while the detail is only for the monitor's page. */
 final class StatusJson {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -46,14 +46,14 @@ final class StatusJson {
         return status.toString();
     }
 
-    /** What a standby that keeps up and an archiver at work hold now and then, in bytes. */
+    /** The bytes of WAL that a healthy standby or archiver can briefly retain. */
     private static long usual(DatabaseStatus database) {
         return database.lastKnown()
                 .map(server -> USUAL_SEGMENTS * server.settings().walSegmentBytes())
                 .orElse(0L);
     }
 
-    /** How the polling relays of a database get on, in words; empty where there are none. */
+    /** Describes the progress of a database's polling relays; empty if it has none. */
     private static Optional<String> relay(DatabaseStatus database) {
         return database.lastKnown()
                 .flatMap(ServerFacts::relay)
@@ -104,7 +104,7 @@ final class StatusJson {
         }
     }
 
-    /** What the page shows beside the status, with charts that go so far back. */
+    /** The page's additional data, with charts for this range. */
     static String detail(View view, ChartRange range) {
         ObjectNode detail = JSON.createObjectNode();
         detail.put("time", view.snapshot().time().toEpochMilli());

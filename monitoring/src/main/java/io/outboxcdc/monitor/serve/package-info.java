@@ -1,5 +1,6 @@
-/** What people and machines are shown: the page, JSON, metrics and health. Shows the last sample; reads nothing itself. */
+/** Serves the page, JSON, metrics and health endpoints from the last sample, without querying any source. */
 @NullMarked
 package io.outboxcdc.monitor.serve;
 
 import org.jspecify.annotations.NullMarked;
+

@@ -22,17 +22,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Rounds of upkeep, each database by itself, apart from sampling: a round may take long, and none of it may hold up a
- * sample. Thread-safe.
- */
+/** Runs maintenance for each database independently. A run can take long, so it never uses the sampling thread. Thread-safe. */
 public final class UpkeepSchedule implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.upkeep");
     private static final String APPLICATION_NAME = "slot-monitor-upkeep";
     private static final int CONNECT_SECONDS = 10;
 
-    /** A round that deletes for the first time takes its time; a server that hangs must not stop upkeep for ever. */
+    /** Long enough for a first run with much to delete. Without a timeout, a hung server would stop maintenance forever. */
     private static final int ANSWER_SECONDS = 600;
 
     private final List<UpkeepTarget> targets;
@@ -40,7 +37,7 @@ public final class UpkeepSchedule implements AutoCloseable {
     private final Map<String, MaintenanceCounts> counts = new ConcurrentHashMap<>();
     private final ScheduledExecutorService threads;
 
-    /** Upkeep of these databases; nothing is done before {@link #start}. */
+    /** Schedules nothing until {@link #start} is called. */
     public UpkeepSchedule(Configuration configuration) {
         this.targets = configuration.upkeeps();
         this.letters = new LetterCheck(configuration);
@@ -59,7 +56,7 @@ public final class UpkeepSchedule implements AutoCloseable {
         }
     }
 
-    /** What became of it, by database. */
+    /** The outcomes of the runs, by database. */
     public Map<String, MaintenanceCounts> counts() {
         Map<String, MaintenanceCounts> now = new LinkedHashMap<>();
         for (UpkeepTarget target : targets) {
@@ -68,7 +65,7 @@ public final class UpkeepSchedule implements AutoCloseable {
         return now;
     }
 
-    /** Ends it. A step that runs ends with its transaction, or is undone with the process. */
+    /** Stops the schedule. A running step either commits, or rolls back when the process exits. */
     @Override
     public void close() {
         threads.shutdownNow();
@@ -87,7 +84,7 @@ public final class UpkeepSchedule implements AutoCloseable {
             inbox(target);
             counts.merge(target.database(), MaintenanceCounts.NONE.afterDone(), (before, one) -> before.afterDone());
         } catch (SQLException | RuntimeException e) {
-            // Whatever it is: a scheduled task that throws is never run again.
+            // Catch everything, because a scheduled task that throws is never run again.
             String why = String.valueOf(e.getMessage());
             LOG.warn("The {} failed: {}", target, why);
             counts.merge(
@@ -119,7 +116,7 @@ public final class UpkeepSchedule implements AutoCloseable {
             letters.run(connection, target.database(), new TableId(table.schema(), table.table()));
             for (UpkeepStep step : OutboxUpkeep.round(connection, table)) {
                 if (step.kind() == UpkeepStep.Kind.KEPT) {
-                    // Said again in each round; the table outbox_partition has it too.
+                    // Only a debug message, because it repeats in every run and outbox_partition records it too.
                     LOG.debug("The {}: {}", target, step);
                 } else {
                     LOG.info("The {}: {}", target, step);

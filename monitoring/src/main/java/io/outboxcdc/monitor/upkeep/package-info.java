@@ -1,5 +1,6 @@
-/** Runs the upkeep of outboxes and inboxes on a schedule, by the functions that {@code outboxctl maintain} calls. */
+/** Schedules maintenance for outboxes and inboxes, with the same functions as {@code outboxctl maintain}. */
 @NullMarked
 package io.outboxcdc.monitor.upkeep;
 
 import org.jspecify.annotations.NullMarked;
+

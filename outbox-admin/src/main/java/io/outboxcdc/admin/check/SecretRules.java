@@ -5,10 +5,10 @@ import io.outboxcdc.admin.model.Pipeline;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Which settings hold a secret, and whether it stands there in clear. */
+/** Recognizes secret settings, and whether their values are in plain text. */
 public final class SecretRules {
 
-    /** Where a secret comes from is none, such as {@code basic.auth.credentials.source}. */
+    /** Excludes settings that only name a secret's source, such as {@code basic.auth.credentials.source}. */
     private static final Pattern NAME = Pattern.compile(
             "(?!.*\\.(source|url|uri|class)$).*(password|secret|jaas|user\\.info|token|credential|keystore\\.key|api\\.?key).*");
 
@@ -45,7 +45,7 @@ public final class SecretRules {
     private static boolean isInClear(String setting, String value) {
         String rest = REFERENCE.matcher(value).replaceAll("");
         if (isNamed(setting)) {
-            // A JAAS line has words around its references; the password in it has to be one.
+            // A JAAS configuration mixes text with config provider references. Only its password must be a reference.
             return setting.contains("jaas")
                     ? rest.matches("(?s).*(password|secret)\\w*\\s*=\\s*\"?[^\"\\s;].*")
                     : !rest.isBlank();

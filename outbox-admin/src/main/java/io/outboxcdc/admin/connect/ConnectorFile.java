@@ -25,9 +25,9 @@ public record ConnectorFile(Optional<String> name, Map<String, String> settings)
     public record Contents(List<ConnectorFile> connectors, boolean strimzi) {}
 
     /**
-     * Reads the text of a file.
+     * Parses a connector's configuration.
      *
-     * @throws IllegalArgumentException if it is something else; the message quotes nothing of it, since secrets may be there
+     * @throws IllegalArgumentException if it is invalid; the message does not quote the text, which can contain secrets
      */
     public static ConnectorFile parse(String text) {
         List<ConnectorFile> all = parseAll(text).connectors();
@@ -93,7 +93,7 @@ public record ConnectorFile(Optional<String> name, Map<String, String> settings)
         return new ConnectorFile(outside.or(() -> inside), Collections.unmodifiableMap(settings));
     }
 
-    /** Settings as Connect takes them, in the shorter form. */
+    /** The settings as a flat JSON object, without the {@code name} and {@code config} wrapper. */
     public static String json(Map<String, String> settings) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         settings.forEach(json::put);

@@ -17,7 +17,7 @@ final class TraceRedaction {
             "org.apache.kafka.common.config.ConfigException: OutboxRouter cannot start";
     private static final int LONGEST = 640;
 
-    /** Debezium writes out all that it knows of a position, in front of what is wrong with it. */
+    /** Matches Debezium's long dump of its offset, which precedes the actual error. */
     private static final Pattern POSITION = Pattern.compile("PostgresOffsetContext \\[.*]");
 
     private static final List<String> SAFE_TYPES = List.of(
@@ -35,7 +35,7 @@ final class TraceRedaction {
             "org.apache.kafka.connect.errors.ConnectException: Publication ",
             "org.apache.kafka.connect.errors.ConnectException: LSN flush ");
 
-    /** The router's, which names row and column and shows no value: a dead-letter reason, then the row; or what a table lacks. */
+    /** Matches the router's errors about an invalid row or table. They name the row and the column, but quote no value. */
     private static final Pattern ROUTER_ERROR = Pattern.compile(
             "org\\.apache\\.kafka\\.connect\\.errors\\.DataException: ([A-Z_]+: row|Table \\S+ cannot be read as an outbox:) .*");
 
@@ -49,7 +49,7 @@ final class TraceRedaction {
     private static final Pattern SECRET_IN_URL = Pattern.compile(
             "([\\w.]*(?:password|secret|token|credential)[\\w.]*)\\s*=\\s*[^\\s&;,]+", Pattern.CASE_INSENSITIVE);
 
-    /** Kafka names the value of a setting that it does not take. */
+    /** Kafka quotes the value of a setting that it rejects. */
     private static final Pattern SECRET_SETTING = Pattern.compile(
             "Invalid value .* for(?= configuration \\S*(?:password|secret|token|credential|jaas))",
             Pattern.CASE_INSENSITIVE);
@@ -100,7 +100,7 @@ final class TraceRedaction {
         if (simple.length() <= LONGEST) {
             return simple;
         }
-        // What is wrong often stands at the end.
+        // Keep the end too, because it often states the cause.
         return simple.substring(0, LONGEST / 2) + " ... " + simple.substring(simple.length() - LONGEST / 2);
     }
 }

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What the router could only dead-letter, drop or bend, found before it is written. The rules are those of the table's
- * check (sql/15_event_rules.sql) and of the router; text that PostgreSQL cannot store is found too, since the driver would
- * put a question mark in place of half a surrogate pair and say nothing.
+ * Rejects, before the insert, what the router would dead-letter, drop or alter. It applies the rules of the router and of
+ * sql/15_event_rules.sql. It also rejects text that PostgreSQL cannot store, because the driver silently replaces an unpaired
+ * surrogate with a question mark.
  */
 final class EventChecks {
 

@@ -9,7 +9,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Makes rows of events: id, trace headers, JSON; and judges them. */
+/** Converts events to validated rows: generates ids, adds trace headers and serializes payloads. */
 final class EventRows {
 
     private static final String TRACEPARENT = "traceparent";
@@ -65,7 +65,7 @@ final class EventRows {
                 withTrace(event.headers()));
     }
 
-    /** The event's own trace headers stand alone: those of two traces must not be mixed. */
+    /** If the event has its own trace headers, none are added, so that two traces never mix. */
     private Map<String, Object> withTrace(Map<String, Object> headers) {
         if (headers.keySet().stream().anyMatch(TRACEPARENT::equalsIgnoreCase)) {
             return headers;

@@ -2,9 +2,7 @@ package io.outboxcdc.client.outbox;
 
 import java.util.Map;
 
-/**
- * Headers as a JSON object. They are flat, so a library, which the application may not have, would save a few lines only.
- */
+/** Writes headers as a JSON object. They are flat, so a JSON library, which the application may lack, would save only a few lines. */
 final class HeadersJson {
 
     private static final int FIRST_PRINTABLE = 0x20;

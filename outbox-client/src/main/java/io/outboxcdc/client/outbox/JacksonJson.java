@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
-/** JSON by Jackson, for applications that name no writer; dates as ISO text, and with the modules that are there. */
+/** The default JSON writer. It uses Jackson with the modules on the class path, and writes dates in ISO 8601. */
 final class JacksonJson implements JsonWriter {
 
     private final JsonMapper mapper = JsonMapper.builder()

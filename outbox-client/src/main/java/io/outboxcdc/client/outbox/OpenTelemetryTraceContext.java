@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The current context of OpenTelemetry, always in the W3C form: that is what the router checks and lets travel, whatever
- * propagators the application has set for its HTTP calls.
+ * The current OpenTelemetry context. It is always in the W3C format, which the router validates and forwards, regardless of the
+ * application's propagators.
  */
 final class OpenTelemetryTraceContext implements TraceContext {
 

@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 public final class Outbox {
 
     /**
-     * What PostgreSQL takes for one byte in the text of a {@code bytea}, or for bytes in hexadecimal. It refuses the other escapes of
-     * JSON there.
+     * Matches the escapes that {@code bytea} input decodes silently: one escaped byte, or the hex prefix. Other JSON escapes
+     * cause an error.
      */
     private static final Pattern OTHER_AS_BYTES = Pattern.compile("\\\\[\\\\0-7]|^\\\\x");
 
@@ -155,9 +155,9 @@ public final class Outbox {
     }
 
     /**
-     * A column of bytes would take each backslash of a text for an escape, and JSON with a quote or a path in it would be refused, or
-     * stored as something else. So it is asked for when there is text: once, since another question costs time. The column may be
-     * altered later, or another database have another one: so again after an error, and before a text that would be taken without one.
+     * Whether text payloads must be bound as bytes. A {@code bytea} column reads backslashes in text as escapes, so it would
+     * reject or corrupt JSON. The column's type is cached, because reading it costs a round trip. It can change or differ
+     * between databases, so it is read again after an error, and before text that {@code bytea} would corrupt silently.
      */
     private boolean isTextForBytes(PreparedStatement statement, List<OutboxRow> rows) throws SQLException {
         List<String> texts =

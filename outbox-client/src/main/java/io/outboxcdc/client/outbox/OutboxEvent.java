@@ -29,7 +29,7 @@ public record OutboxEvent(
         Payload payload,
         Map<String, Object> headers) {
 
-    /** What stands for an id that was given as null. */
+    /** Replaces an id that was passed as null, so that validation can report it. */
     static final UUID NIL = new UUID(0, 0);
 
     public OutboxEvent {

@@ -14,12 +14,12 @@ record OutboxRow(
         Optional<byte[]> payloadBytes,
         Map<String, Object> headers) {
 
-    /** What a record spends on a header besides name and value, as the router counts it. */
+    /** The overhead per header in bytes, as the router counts it. */
     private static final int HEADER = 10;
 
     private static final int UUID_TEXT = 36;
 
-    /** Key, value and headers of the record, about as the router measures them. What is null has its own problem. */
+    /** Estimates the size of key, value and headers as the router does. Nulls are reported by other checks. */
     long estimatedBytes() {
         long size = TextSize.utf8(String.valueOf(aggregateId)) + "id".length() + UUID_TEXT + HEADER;
         size += payloadText.map(TextSize::jsonb).orElse(0L);

@@ -15,8 +15,8 @@ final class TextSize {
     }
 
     /**
-     * About as {@code jsonb} prints it: white space between the parts goes, each comma and colon gets one space. Escapes
-     * and exponents that {@code jsonb} writes otherwise are not looked at.
+     * Estimates the size as {@code jsonb} prints it: without whitespace, except for one space after each comma and colon. It
+     * ignores that {@code jsonb} also normalizes escapes and exponents.
      */
     static long jsonb(String text) {
         long bytes = 0;

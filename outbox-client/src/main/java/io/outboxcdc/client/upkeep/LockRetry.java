@@ -4,10 +4,10 @@ import io.outboxcdc.sql.internal.Backoff;
 
 import java.sql.SQLException;
 
-/** Tries again what gave up waiting for a lock, so that nobody has to wait long behind it. */
+/** Retries a transaction after a lock timeout. Short waits keep other sessions from queueing behind its lock request. */
 final class LockRetry {
 
-    /** PostgreSQL's {@code lock_not_available}: {@code lock_timeout} has passed, or another upkeep runs. */
+    /** PostgreSQL's {@code lock_not_available}: {@code lock_timeout} has expired, or another maintenance run is active. */
     private static final String LOCK_NOT_AVAILABLE = "55P03";
 
     private static final int ATTEMPTS = 10;
@@ -20,7 +20,7 @@ final class LockRetry {
 
     private LockRetry() {}
 
-    /** With growing pauses, which let the writers through that queued behind the lock. */
+    /** Backs off between attempts, so that the writers that queued behind the lock request can proceed. */
     static <T> T untilItHasTheLock(Attempt<T> attempt) throws SQLException, InterruptedException {
         for (int made = 1; ; made++) {
             try {

@@ -24,12 +24,12 @@ import java.util.List;
 public final class OutboxUpkeep {
 
     /**
-     * A detach waits for all transactions that have written, and one that is finished later for every query in the database that
-     * began before. Writers do not wait for its lock, but for whoever wants a stronger one behind it, such as a migration.
+     * The lock timeout for detaching a partition. A detach waits for all transactions that have written, and finalizing one
+     * waits for every older query in the database. Its lock blocks no writer, but a migration that queues behind it would.
      */
     private static final String WAIT_FOR_OTHERS = "1min";
 
-    /** So that a first round on an old table ends some time; the next goes on from there. */
+    /** Bounds the first run on a large table. The next run continues the work. */
     private static final int MOST_BATCHES = 200;
 
     private final Connection connection;

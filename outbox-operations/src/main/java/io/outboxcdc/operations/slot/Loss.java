@@ -45,7 +45,7 @@ public record Loss(long bytes, Optional<Count> count, String uncounted, Optional
         return count.map(found -> found.events() == 0 && !found.atLeast()).orElse(false);
     }
 
-    /** In words, to be read after "loses" and before "would be lost". */
+    /** A phrase that fits after "loses" and before "would be lost". */
     @Override
     public String toString() {
         if (isNone()) {

@@ -93,7 +93,7 @@ public record SlotContext(Server server, Optional<ReplicationSlot> slot, Optiona
             return state.equals("STOPPED") && tasks == 0;
         }
 
-        /** Up to here Kafka has everything: a transaction that ends later may not be there. */
+        /** The position up to which Kafka has every transaction. */
         Optional<Lsn> delivered() {
             return offset.flatMap(found -> found.committed().or(found::processed));
         }

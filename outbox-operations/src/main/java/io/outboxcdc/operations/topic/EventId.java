@@ -5,14 +5,14 @@ import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Reads ids strictly: {@link UUID#fromString} takes "1-1-1-1-1" too, and two texts would be one event. */
+/** Parses UUIDs strictly. {@link UUID#fromString} also accepts "1-1-1-1-1", so two different ids could become equal. */
 public final class EventId {
 
     private static final int CHARACTERS = 36;
 
     private EventId() {}
 
-    /** The id; empty when the text is none. */
+    /** Empty if the text is not a UUID. */
     public static Optional<UUID> parse(@Nullable String text) {
         if (text == null || text.length() != CHARACTERS) {
             return Optional.empty();

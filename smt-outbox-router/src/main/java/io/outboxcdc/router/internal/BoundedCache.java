@@ -7,9 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Remembers what was worked out for a key. Starts afresh when it is full: what it holds is few and cheap to work out
- * again, and forgetting all needs no book-keeping on the way of each record. Thread-safe; threads that meet at a new key
- * may each work it out.
+ * A cache that is cleared when it is full. Its entries are few and cheap to recompute, and clearing needs no bookkeeping per
+ * record. Thread-safe, but concurrent threads may each compute the value for a new key.
  */
 public final class BoundedCache<K, V> {
 

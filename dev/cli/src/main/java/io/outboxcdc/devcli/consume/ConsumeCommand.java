@@ -46,7 +46,7 @@ public final class ConsumeCommand implements Callable<Integer> {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-    /** One for the consumer, one for its worker, one for the summary. */
+    /** One connection each for the consumer, its worker and the summary. */
     private static final int CONNECTIONS = 3;
 
     /** The partitions of a consumer that was killed are free after this time; Kafka's default is 45 s. */

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /** Detects that committed events have stopped arriving. Not thread-safe. */
 final class DeliveryWatch {
 
-    /** Enough for the restart of a worker, whose group may wait for it. */
+    /** Long enough for a worker to restart and rejoin its group. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Supplier<String> diagnosis;

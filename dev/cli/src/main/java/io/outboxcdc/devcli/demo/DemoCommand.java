@@ -140,7 +140,7 @@ public final class DemoCommand implements Callable<Integer> {
         return new ParameterException(command.commandLine(), message);
     }
 
-    /** The script that starts the JVM becomes the JVM's process, so the process's start is the command's. */
+    /** The launcher script replaces itself with the JVM, so the process started when the command did. */
     private static Instant startOfThisCommand() {
         return ProcessHandle.current().info().startInstant().orElseGet(Instant::now);
     }

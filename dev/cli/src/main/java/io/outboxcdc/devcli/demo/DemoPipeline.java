@@ -19,14 +19,14 @@ public record DemoPipeline(PostgresAddress database, Properties kafka, boolean s
     /** Longer than any restart; Failsafe requires a limit. */
     private static final Duration WITHOUT_END = Duration.ofDays(36_500);
 
-    /** One that was started for this demo, and ends with it. */
+    /** A pipeline that was started for this demo, and stops with it. */
     public static DemoPipeline own(LocalStack stack, Consumer<String> told) {
         Properties kafka = new Properties();
         kafka.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, stack.bootstrapServers());
         return new DemoPipeline(stack.postgres(), kafka, false, told);
     }
 
-    /** One that runs already. */
+    /** A pipeline that is already running. */
     public static DemoPipeline running(PostgresAddress database, Properties kafka, Consumer<String> told) {
         return new DemoPipeline(database, kafka, true, told);
     }

@@ -25,7 +25,7 @@ public final class DemoRun {
     /** Waits for the user to stop the demo. */
     @FunctionalInterface
     public interface EndRequest {
-        /** Waits until asked to end, or the time is over; true when asked. */
+        /** Waits for a request to stop, and returns false on timeout. */
         boolean await(Duration atMost) throws InterruptedException;
     }
 
@@ -38,10 +38,10 @@ public final class DemoRun {
         }
     }
 
-    /** How long it may take to read what is there. */
+    /** The time limit for reading the records that are already in Kafka. */
     private static final Duration READING = Duration.ofSeconds(30);
 
-    /** Some 50 MB; hours at the rate that people watch. */
+    /** The number of received records to remember: about 50 MB, or hours at the default rate. */
     private static final int SIGHTINGS_KEPT = 50_000;
 
     private static final Duration TICK = Duration.ofMillis(50);
@@ -125,7 +125,7 @@ public final class DemoRun {
                                 Duration.between(commandStart, first).toMillis() / 1000.0));
     }
 
-    /** True when all arrived, false when interrupted; returns also when nothing has arrived for long. */
+    /** Returns true once all events have arrived, and false if interrupted. It also returns if nothing arrives for a long time. */
     private boolean writeAndRead(
             DemoPipeline pipeline, OrderWriters writers, EventReader reader, boolean exit, EndRequest end)
             throws InterruptedException {

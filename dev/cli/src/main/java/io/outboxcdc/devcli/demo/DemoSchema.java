@@ -51,7 +51,7 @@ public final class DemoSchema implements AutoCloseable {
         }
     }
 
-    /** Keeps the tables for as long as the connection is open, and makes them where they are missing. */
+    /** Creates any missing tables, and prevents their removal while the connection is open. */
     static void enter(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("SELECT pg_advisory_lock_shared(" + LOCK + ")");

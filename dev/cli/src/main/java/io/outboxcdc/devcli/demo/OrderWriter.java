@@ -25,7 +25,7 @@ final class OrderWriter implements AutoCloseable {
     private final Ledger ledger;
     private final CommitClock clock;
     private final AtomicLong budget;
-    /** This writer's row, which each of its transactions changes: what became of a transaction can be read from it. */
+    /** The id of this writer's row. Each of its transactions updates that row, which therefore shows whether one committed. */
     private final UUID id = UUID.randomUUID();
 
     private long transactions;
@@ -42,9 +42,9 @@ final class OrderWriter implements AutoCloseable {
     }
 
     /**
-     * Writes one transaction, or settles what became of the one before.
+     * Writes one transaction, or resolves the previous one if its outcome is unknown.
      *
-     * @throws SQLException when the database did not take it; call this again
+     * @throws SQLException if the transaction failed; call this again
      */
     void write() throws SQLException {
         try {
@@ -63,7 +63,7 @@ final class OrderWriter implements AutoCloseable {
     /** Tries once more to resolve an unanswered commit. If the database is unavailable, the commit stays out of the ledger. */
     @Override
     public void close() {
-        // Writers are ended by an interrupt, which would end the login too.
+        // An interrupt stops the writers, but must not abort this connection attempt.
         boolean interrupted = Thread.interrupted();
         try {
             if (inDoubt != null) {
@@ -83,7 +83,7 @@ final class OrderWriter implements AutoCloseable {
         try (Connection closing = open) {
             open = null;
         } catch (SQLException e) {
-            // It was broken already.
+            // The connection was already broken.
             open = null;
         }
     }

@@ -93,7 +93,7 @@ public final class LocalMonitor {
                 + diskOfTheWal;
     }
 
-    /** The role that the scripts have made for it, with a password for this run. */
+    /** Sets a password for this run on the monitor's role, which the scripts created. */
     private static PostgresAddress loginOfItsOwn(PostgresAddress superuser) throws IOException {
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);

@@ -74,7 +74,7 @@ public final class StackArguments {
         return monitorPort == null ? 0 : port("--monitor-port", monitorPort);
     }
 
-    /** Whether the database is one that was there before. */
+    /** Whether the stack uses an existing database instead of an embedded one. */
     public boolean usesGivenDatabase() {
         return jdbcUrl != null;
     }

@@ -41,7 +41,8 @@ final class ComponentSupervisor {
             if (Thread.currentThread().isInterrupted() || allBeforeRun(part)) {
                 throw e;
             }
-            // It may still wait for what it needs; the next one has a process that is printed.
+            // The process may still be waiting for its dependency. Kill it, so that the next attempt prints the id of
+            // a new one.
             part.kill();
             err.println(part.name() + " failed to start because a component it depends on has also exited.");
             err.flush();

@@ -2,7 +2,7 @@ package io.outboxcdc.router.internal.header;
 
 import org.apache.kafka.connect.data.Schema;
 
-/** A header that a row asks for. */
+/** A header from a row's headers column. */
 public record EventHeader(String name, String text) {
 
     /** The schema of every text that the router writes itself. */

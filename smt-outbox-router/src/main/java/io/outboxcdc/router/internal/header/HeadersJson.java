@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads the headers column: a JSON object whose members become header texts. Nothing goes through a number type or a
- * tree, so each value keeps the text that the database holds.
+ * Converts the headers column, a JSON object, to header values. It parses no numbers and builds no tree, so each value keeps
+ * its stored text.
  */
 public final class HeadersJson {
 
-    /** PostgreSQL has accepted the document, so no limit but its own counts; the record's size is checked later. */
+    /** Disables Jackson's limits, because PostgreSQL has accepted the document. The record's size is checked later. */
     public static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNumberLength(Integer.MAX_VALUE)
@@ -29,7 +29,7 @@ public final class HeadersJson {
                     .maxNameLength(Integer.MAX_VALUE)
                     .maxNestingDepth(Integer.MAX_VALUE)
                     .build())
-            // Each row may bring new names; a table of them would grow, and refuses names that hash alike.
+            // Each row can have new names. A symbol table would keep growing, and rejects too many hash collisions.
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
@@ -37,9 +37,9 @@ public final class HeadersJson {
     public sealed interface Result {}
 
     /**
-     * The members in their order, nulls left out; of two with one name the last counts, as in jsonb.
+     * The members in order, without nulls. Of duplicate names the last wins, as in jsonb.
      *
-     * @param dropped how many were left out, since no record can bear their names
+     * @param dropped the number of members omitted because their names are not valid Unicode
      */
     public record Members(List<EventHeader> texts, int dropped) implements Result {
 
@@ -76,7 +76,7 @@ public final class HeadersJson {
                     ? NO_MEMBERS
                     : new Refused(DeadLetterReason.HEADERS_NOT_OBJECT, "the headers are not a JSON object");
         } catch (JsonProcessingException e) {
-            // The parser's own message quotes the text.
+            // Omit the parser's message, because it quotes the headers.
             JsonLocation where = e.getLocation();
             return new Refused(
                     DeadLetterReason.HEADERS_NOT_JSON,

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the headers column in its usual form: one object of a few texts without escapes, numbers, booleans and nulls.
- * Gives up on everything else, legal or not, and leaves it to {@link HeadersJson}'s parser, which costs more than all the
- * rest of an event's way through the router.
+ * A fast path for the usual headers column: a small, flat object of numbers, booleans, nulls and strings without escapes. Any
+ * other text, valid or not, is left to {@link HeadersJson}, whose Jackson parser costs more than all the rest of routing an
+ * event.
  */
 final class PlainMembers {
 
-    /** So few that to look through them for a name is quicker than any map. */
+    /** The maximum number of members. For so few, a linear search is faster than a map. */
     private static final int MOST = 8;
 
     private final String text;
@@ -26,9 +26,9 @@ final class PlainMembers {
     }
 
     /**
-     * The members in their order, nulls left out; null to leave the text to a parser.
+     * Returns the members in order, without nulls, or null if the text needs the full parser.
      *
-     * @param expected names of members that were read before; where the same come again, no new text is made of them
+     * @param expected the names in an earlier row, whose strings are reused if they match
      */
     static @Nullable List<EventHeader> read(String text, List<String> expected) {
         return new PlainMembers(text, expected).members();
@@ -90,7 +90,7 @@ final class PlainMembers {
         if (value == null) {
             return false;
         }
-        // A text "null" has its quotes before it.
+        // The closing quote distinguishes the string "null" from JSON null.
         if (!value.equals("null") || text.charAt(at - 1) == '"') {
             members.add(new EventHeader(name, value));
         }
@@ -106,7 +106,7 @@ final class PlainMembers {
         return false;
     }
 
-    /** A string whose text stands in the document as it is. */
+    /** Reads a string without escapes, and returns null for anything else. */
     private @Nullable String string() {
         if (!skip('"')) {
             return null;
@@ -172,7 +172,7 @@ final class PlainMembers {
     }
 
     private void blanks() {
-        // Any blank is at most a space, and what comes next seldom is.
+        // No whitespace character is above the space, so one comparison rules out most characters.
         while (at < text.length() && text.charAt(at) <= ' ' && isBlank(text.charAt(at))) {
             at++;
         }

@@ -9,21 +9,21 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What became of the headers that a row itself asks for, out of its headers column and the stock router's tracing column.
+ * The result of copying a row's headers from its headers column and the stock router's tracing column.
  *
- * @param dropped      how many were left out, since their names are empty, reserved or taken
- * @param invalidTrace whether the trace was left out, in whole or in part
+ * @param dropped the number omitted because their names are empty, reserved or already set
+ * @param invalidTrace whether all or part of the trace was omitted
  */
 public record RowHeaders(int dropped, boolean invalidTrace) {
 
     private static final RowHeaders ALL_SET = new RowHeaders(0, false);
 
     /**
-     * Sets the row's headers, behind those that are there.
+     * Appends the row's headers to the existing ones.
      *
-     * @param members     the headers column's members, each name once
+     * @param members the headers column's members, with unique names
      * @param spanContext the text of the tracing column
-     * @param taken       lower-case names of headers that are not the row's to set
+     * @param taken the lower-case names of headers that the row may not set
      */
     public static RowHeaders set(
             Headers headers, List<EventHeader> members, @Nullable String spanContext, Set<String> taken) {

@@ -34,7 +34,7 @@ record TraceContext(Optional<String> parent, Optional<String> state, Optional<St
     private static final Pattern STATE_MEMBER = Pattern.compile(
             "[a-z0-9][a-z0-9_\\-*/@]{0,255}=[\\x20-\\x2b\\x2d-\\x3c\\x3e-\\x7e]{0,255}[\\x21-\\x2b\\x2d-\\x3c\\x3e-\\x7e]");
 
-    /** By character; a look into it is quicker than four comparisons, and each trace has 50 digits. */
+    /** Indexed by character. A lookup is faster than four comparisons, and each trace has 50 digits. */
     private static final boolean[] HEX_DIGITS = new boolean['f' + 1];
 
     static {
@@ -72,7 +72,7 @@ record TraceContext(Optional<String> parent, Optional<String> state, Optional<St
                 properties.getProperty(HeaderNames.BAGGAGE));
     }
 
-    /** @param taken names of headers that are not the row's to set */
+    /** @param taken the names of headers that the row may not set */
     void addTo(Headers headers, Set<String> taken) {
         add(HeaderNames.TRACEPARENT, parent, headers, taken);
         add(HeaderNames.TRACESTATE, state, headers, taken);

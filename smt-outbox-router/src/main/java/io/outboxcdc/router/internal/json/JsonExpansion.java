@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.UnaryOperator;
 
 /**
- * Turns a JSON text into structured data with a schema, for converters that need one. What a Connect schema cannot
- * express exactly is refused, never bent. Schemas are remembered by shape. Thread-safe.
+ * Converts JSON text to structured data with a schema, for converters that need one. A document that no Connect schema
+ * represents exactly is rejected. Schemas are cached by shape. Thread-safe.
  */
 public final class JsonExpansion {
 
-    /** A stream has few shapes; where each document has its own, remembering them is no use. */
+    /** A stream normally has few shapes. If each document has its own, a larger cache would not help. */
     public static final int SHAPES_KEPT = 1_000;
 
     /** What {@code JsonConverter} writes for a field of a schema besides its name, such as type, commas and quotes. */
@@ -39,7 +39,7 @@ public final class JsonExpansion {
 
     /**
      * @param rootName the name of the outermost object's schema
-     * @param names    what makes members' names legal
+     * @param names adjusts member names for the converter
      */
     public JsonExpansion(ShapeFinder shapes, String rootName, UnaryOperator<String> names) {
         this.shapes = shapes;

@@ -18,15 +18,15 @@ import java.util.List;
 /** Reads a JSON document so that no number is rounded and no member is lost. */
 public final class JsonReader {
 
-    /** What comes after, converters above all, walks down documents by calling itself; the stack has to suffice. */
+    /** Converters and other later steps recurse over the document, so a deeper one could overflow the stack. */
     public static final int MAX_DEPTH = 500;
 
-    /** Longer numbers take a time that grows with the square of their length. */
+    /** The time to parse a number grows with the square of its length. */
     static final int MAX_DIGITS = 10_000;
 
     private static final int DIGITS_OF_DOUBLE = 15;
 
-    /** Up to here a list is searched as quickly as a set is built. */
+    /** Up to this many names, searching a list is as fast as building a set. */
     private static final int FEW_NAMES = 8;
 
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -36,7 +36,7 @@ public final class JsonReader {
                     .maxNameLength(Integer.MAX_VALUE)
                     .maxNestingDepth(MAX_DEPTH)
                     .build())
-            // Names that hash alike are no reason to refuse a document.
+            // Hash collisions between names must not reject a document.
             .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
@@ -58,7 +58,7 @@ public final class JsonReader {
             throw new NotExpressibleException("the payload is nested deeper than " + MAX_DEPTH
                     + " levels or holds a number of more than " + MAX_DIGITS + " characters");
         } catch (JsonProcessingException e) {
-            // The parser's own message quotes the text.
+            // Omit the parser's message, because it quotes the payload.
             throw new NotExpressibleException(
                     e.getLocation() == null
                             ? "the payload cannot be read as JSON"
@@ -82,7 +82,7 @@ public final class JsonReader {
         };
     }
 
-    /** Without an exponent, and with no more digits than any double gives back, which are 15. */
+    /** Whether the number has no exponent and at most 15 digits, which a double always preserves. */
     private static boolean everyDoubleKeeps(String text) {
         return text.length() <= DIGITS_OF_DOUBLE && text.indexOf('e') < 0 && text.indexOf('E') < 0;
     }

@@ -13,7 +13,7 @@ sealed interface JsonShape {
         FLOAT64,
         /** Nothing but JSON's null. */
         NULL,
-        /** The elements of an array that has none. */
+        /** The element type of an empty array. */
         NOTHING
     }
 

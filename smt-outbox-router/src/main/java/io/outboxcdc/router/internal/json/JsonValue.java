@@ -5,9 +5,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * A JSON document in memory, as far as no plain class serves: text is a {@link String}, a truth value a {@link Boolean},
- * a number an {@link Integer}, {@link Long}, {@link Double} or {@link java.math.BigDecimal}, whichever is the first that
- * holds its exact value, and JSON's null is null.
+ * A parsed JSON object or array. Scalars are plain values: null, {@link String}, {@link Boolean}, or the first of
+ * {@link Integer}, {@link Long}, {@link Double} and {@link java.math.BigDecimal} that holds the number exactly.
  */
 sealed interface JsonValue {
 

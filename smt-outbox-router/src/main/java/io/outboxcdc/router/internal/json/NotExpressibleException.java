@@ -1,6 +1,6 @@
 package io.outboxcdc.router.internal.json;
 
-/** A document that no Connect schema expresses exactly. The message is a sentence's part that names no value. */
+/** A document that no Connect schema represents exactly. The message is a clause for the dead letter, and quotes no value. */
 public final class NotExpressibleException extends Exception {
 
     private static final long serialVersionUID = 1L;

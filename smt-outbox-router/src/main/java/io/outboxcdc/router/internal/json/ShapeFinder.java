@@ -51,7 +51,7 @@ public record ShapeFinder(boolean missingIsNull, boolean ignoreNulls, boolean ig
         }
     }
 
-    /** The one shape of several values, where null fits into each. */
+    /** The common shape of several values. A null fits any shape. */
     private JsonShape ofAll(List<@Nullable Object> values) throws NotExpressibleException {
         Object first = null;
         for (Object value : values) {
@@ -121,7 +121,7 @@ public record ShapeFinder(boolean missingIsNull, boolean ignoreNulls, boolean ig
         return all;
     }
 
-    /** The narrowest type for all: zeros may be appended to a number, but none of its digits may go. */
+    /** The narrowest type for all the numbers. It may add trailing zeros, but never drops a digit. */
     private static JsonShape numbers(List<@Nullable Object> values) throws NotExpressibleException {
         boolean longs = false;
         boolean doubles = false;
@@ -178,7 +178,7 @@ public record ShapeFinder(boolean missingIsNull, boolean ignoreNulls, boolean ig
                 : BigDecimal.valueOf(number.longValue());
     }
 
-    /** Never negative: Avro knows no such scale. */
+    /** Never negative, because Avro does not support a negative scale. */
     private static int scale(BigDecimal number) throws NotExpressibleException {
         long digits = Math.max(number.precision(), (long) number.precision() - number.scale());
         if (digits > JsonReader.MAX_DIGITS || number.scale() > JsonReader.MAX_DIGITS) {

@@ -15,12 +15,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
-/** The Connect schema of a shape, and the way to make values of it. Types and names are the stock router's. */
+/** The Connect schema of a shape, and the conversion of its values. Types and names match the stock router's. */
 sealed interface ShapeSchema {
 
     Schema schema();
 
-    /** The value as Connect wants it for the schema. */
+    /** Converts a value to Connect's representation for this schema. */
     Object connect(Object value);
 
     record Plain(Schema schema) implements ShapeSchema {
@@ -42,7 +42,7 @@ sealed interface ShapeSchema {
 
         @Override
         public Object connect(Object value) {
-            // Zeros are appended, nothing is cut: the scale is the largest of all values.
+            // This only appends zeros, because the scale is the largest among all values.
             return ShapeFinder.exact((Number) value).setScale(scale);
         }
     }
@@ -72,7 +72,7 @@ sealed interface ShapeSchema {
                 Object one = given.values().get(i);
                 if (one != null) {
                     Member member = byName.get(given.names().get(i));
-                    // Left out of the schema by the options for nulls and empty arrays.
+                    // The options for nulls and empty arrays can omit a member from the schema.
                     if (member != null) {
                         made.put(member.field, member.shape.connect(one));
                     }
@@ -83,10 +83,10 @@ sealed interface ShapeSchema {
     }
 
     /**
-     * The schema of a shape, worked out.
+     * Builds the schema of a shape.
      *
-     * @param path  the name for objects, as the stock router builds it; null inside arrays of arrays
-     * @param names what makes names legal
+     * @param path the schema name for objects, as the stock router builds it; null inside arrays of arrays
+     * @param names adjusts member names for the converter
      */
     static ShapeSchema of(JsonShape shape, @Nullable String path, UnaryOperator<String> names)
             throws NotExpressibleException {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the router has done since its task started. Thread-safe and quick: each record comes by. */
+/** The router's counters since its task started. Thread-safe, and cheap enough to update for each record. */
 public final class LocalCounts {
 
     public final LongAdder published = new LongAdder();
@@ -35,7 +35,7 @@ public final class LocalCounts {
         headerCollisions.add(headers);
     }
 
-    /** A trace that breaks the rules of W3C Trace Context and does not travel on. */
+    /** Counts a trace that was dropped because it violates W3C Trace Context. */
     public void invalidTrace() {
         invalidTraces.increment();
     }

@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * The counts as metrics of the worker. Tags take the codes of two enums, so that the number of metrics is fixed; all are
- * there from the start, so that a rate is right from the first event on. The reference page is made from this list.
+ * Exposes the counters as worker metrics. Tag values come from two enums, so the number of metrics is fixed. All are registered
+ * at startup, so that rates include the first event. The reference page is generated from this list.
  *
  * @param tag the tag's name and value; empty for none
  */
@@ -27,8 +27,8 @@ public record RouterMetric(String name, String meaning, Map<String, String> tag,
     private static final Logger LOG = LoggerFactory.getLogger(RouterMetric.class);
 
     /**
-     * The counts of the newest router of each name. Connect leaves the metrics of a task behind that it could not start or
-     * stop, and refuses them a second time until the worker ends; so they show whoever came last.
+     * The counters of the newest router for each metric name. Connect keeps the metrics of a task that failed to start or stop,
+     * and rejects a second registration until the worker exits. The gauges therefore read their values through this map.
      */
     private static final Map<MetricName, LongSupplier> NEWEST = new ConcurrentHashMap<>();
 

@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes an offset tell all that was read at its LSN. A logical message has the LSN of its end, and so that of the rows written directly
- * behind it; from different subtransactions PostgreSQL sends them in either order. Debezium's offset tells only the last of them, and
- * before 3.7 does not count the rows. For one stream, from its start; not thread-safe.
+ * Extends an offset with everything that was read at its LSN. A logical message's LSN is its end position, which it shares with
+ * the rows written directly after it. If they belong to different subtransactions, PostgreSQL sends them in either order.
+ * Debezium's offset identifies only the last one, and before 3.7 does not count the rows. Use one instance per stream, from its
+ * start. Not thread-safe.
  */
 public final class LsnTally {
 

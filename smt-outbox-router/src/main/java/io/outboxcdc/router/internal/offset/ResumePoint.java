@@ -16,22 +16,25 @@ import static io.outboxcdc.router.internal.offset.SourceOffset.TYPE;
 import static io.outboxcdc.router.internal.offset.SourceOffset.number;
 
 /**
- * Where a connector goes on. PostgreSQL sends whole transactions in the order of their commits, so from the end of the last commit it
- * sends all that was not delivered, and of what was delivered only the first part of one transaction. A record is left out only
- * where its own offset shows that it is of this part; whatever is in doubt is delivered. Pure.
+ * The position at which a connector resumes. PostgreSQL sends whole transactions in commit order. From the end of the last
+ * commit, it therefore sends everything undelivered, and repeats at most the first part of one transaction. A record is skipped
+ * only if its offset proves that it belongs to that part.
  *
  * @param stored the offset of the last record that was delivered
  */
 public record ResumePoint(Map<String, ?> stored) {
 
-    /** Empty where nothing was read from the stream yet, or a snapshot has to go on. */
+    /** Empty if nothing has been streamed yet, or a snapshot must continue. */
     public static Optional<ResumePoint> of(Map<String, ?> stored) {
         return stored.get(PROCESSED) == null || SourceOffset.isOfSnapshot(stored)
                 ? Optional.empty()
                 : Optional.of(new ResumePoint(stored));
     }
 
-    /** No record that is left takes the stored offset back, not a heartbeat either: the next restart would repeat events. */
+    /**
+     * Filters out delivered records. No remaining record, even a heartbeat, moves the offset back, or the next restart would
+     * duplicate events.
+     */
     public List<SourceRecord> undelivered(List<SourceRecord> records) {
         List<SourceRecord> undelivered = new ArrayList<>(records.size());
         for (SourceRecord record : records) {
@@ -49,7 +52,7 @@ public record ResumePoint(Map<String, ?> stored) {
         return offset.get(PROCESSED) == null || (isOfSameTransaction(offset) && wasRead(offset));
     }
 
-    /** Within a transaction the LSNs do not fall; one of them has at most one message, and the rows of one WAL record. */
+    /** Within a transaction, LSNs never decrease. One LSN has at most one logical message, and the rows of one WAL record. */
     private boolean wasRead(Map<String, ?> offset) {
         if (isBegin(offset) || isBegin(stored)) {
             return isBegin(offset);
@@ -69,7 +72,7 @@ public record ResumePoint(Map<String, ?> stored) {
         return "BEGIN".equals(offset.get(TYPE));
     }
 
-    /** The number alone comes again in a database that was restored. */
+    /** The transaction id alone is not enough, because a restored database reuses ids. */
     private boolean isOfSameTransaction(Map<String, ?> offset) {
         long transaction = number(stored, TRANSACTION);
         return transaction != 0

@@ -10,7 +10,7 @@ import java.util.Set;
 /** Reads the offsets that Debezium's PostgreSQL connector gives its records; the keys are those of its PostgresOffsetContext, and two of {@link LsnTally}. */
 public final class SourceOffset {
 
-    /** Of the last message that was read. */
+    /** The LSN of the last message that was read. */
     public static final String LSN = "lsn";
 
     /** Missing until a message was read. Where it is missing at a start, Debezium reads from {@link #LSN} and does not search. */
@@ -19,13 +19,13 @@ public final class SourceOffset {
     /** The end of the last commit, or of a message outside of transactions; what Debezium confirms to the slot. */
     static final String COMMIT = "lsn_commit";
 
-    /** Of a row: how many were read at its LSN; those of a COPY share one. Of anything else it says nothing. */
+    /** For a row, the number of rows read at its LSN, which the rows of a COPY share. It is meaningless for other records. */
     static final String ROWS = "lsn_events_processed";
 
-    /** Of a message: how many rows were read at its LSN before it. */
+    /** For a logical message, the number of rows that were read before it at its LSN. */
     static final String ROWS_BEFORE = "outbox_rows_before";
 
-    /** Of a row: there where the message of its LSN was read before it. */
+    /** For a row, present if a logical message with the same LSN was read before it. */
     static final String MESSAGE_BEFORE = "outbox_message_before";
 
     static final String TYPE = "messageType";
@@ -73,12 +73,12 @@ public final class SourceOffset {
         return "MESSAGE".equals(offset.get(TYPE));
     }
 
-    /** Whether a snapshot of any kind is under way, whose rows have no place in the stream. */
+    /** Whether any kind of snapshot is running. Its rows have no WAL position. */
     static boolean isOfSnapshot(Map<String, ?> offset) {
         return offset.keySet().stream().anyMatch(key -> key.contains("snapshot"));
     }
 
-    /** 0 where it is missing; Connect hands stored numbers back in a type of its own choice. */
+    /** Returns 0 for a missing key. Connect can return a stored number as any numeric type. */
     public static long number(Map<String, ?> offset, String key) {
         return offset.get(key) instanceof Number number ? number.longValue() : 0;
     }

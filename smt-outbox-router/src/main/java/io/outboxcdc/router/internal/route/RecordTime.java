@@ -9,15 +9,15 @@ import java.time.Clock;
 import java.util.OptionalLong;
 
 /**
- * The time of an event's record.
+ * The timestamp of an event's record.
  *
- * @param millis   since 1970; null leaves it to the producer
- * @param isRows   whether it is the time that the row itself tells
- * @param replaced whether the row has a time that Kafka would refuse
+ * @param millis since 1970; null lets the producer choose
+ * @param isRows whether it comes from the row's time column
+ * @param replaced whether the row has a time that Kafka would reject
  */
 public record RecordTime(@Nullable Long millis, boolean isRows, boolean replaced) {
 
-    /** The broker refuses later records, see its {@code message.timestamp.after.max.ms}; the producer negative ones. */
+    /** The broker's {@code message.timestamp.after.max.ms} rejects later timestamps. The producer rejects negative ones. */
     public static final long MAX_AHEAD_MILLIS = 3_600_000;
 
     static RecordTime of(OutboxEvent event, Clock clock, TopicLimits topic) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Optional;
 
-/** What is to be done about a new row of the outbox. */
+/** The router's decision about a new outbox row. */
 public sealed interface Verdict {
 
     /**
@@ -35,10 +35,10 @@ public sealed interface Verdict {
             implements Verdict {}
 
     /**
-     * The row makes no legal event.
+     * The row is not a valid event.
      *
-     * @param column the column at fault; empty when it is the record as a whole
-     * @param why    a sentence's part that names no value
+     * @param column the invalid column; empty if the whole record is at fault
+     * @param why a clause for the error message, which quotes no value
      */
     record DeadLetter(OutboxEvent event, DeadLetterReason reason, Optional<String> column, String why)
             implements Verdict {

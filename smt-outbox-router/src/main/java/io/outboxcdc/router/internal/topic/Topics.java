@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 public final class Topics {
 
-    /** No regular expression is run on longer ones: no topic comes of them, and matching may take long. */
+    /** A longer aggregate type is not matched against the regular expression. It yields no topic, and matching could be slow. */
     private static final int LONGEST_TYPE = 1_000;
 
     private static final int TYPES_KEPT = 1_000;
@@ -24,7 +24,7 @@ public final class Topics {
     /** A reference to a group, as {@link Matcher#appendReplacement} reads it. */
     public static final Pattern GROUP_REFERENCE = Pattern.compile("(?<!\\\\)\\$(\\{\\w+}|\\d)");
 
-    /** What comes of an aggregate type. */
+    /** The result of routing an aggregate type. */
     public sealed interface Route {}
 
     /**
@@ -41,7 +41,7 @@ public final class Topics {
     private final Set<String> allowed;
     private final String deadLetterTopic;
     private final BoundedCache<String, Route> known = new BoundedCache<>(TYPES_KEPT);
-    // Made once: each event comes by.
+    // Allocated once, because every event uses it.
     private final Function<String, Route> resolve = this::resolve;
     private final TopicAdmission admission;
 
@@ -101,8 +101,8 @@ public final class Topics {
     }
 
     /**
-     * The same for an event that is sent. Its topic is in use from then on, which that of a dead letter is not: a typo must
-     * not keep the right name from being used.
+     * Routes an event that will be sent, and reserves its topic's name. A dead letter reserves none, so that a typo cannot
+     * block the correct name.
      */
     public Route use(String aggregateType) {
         Route route = of(aggregateType);
