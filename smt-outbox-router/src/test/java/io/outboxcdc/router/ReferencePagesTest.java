@@ -84,13 +84,14 @@ class ReferencePagesTest {
 
                 Generated; do not edit. Set `transforms.<alias>.type` to `io.outboxcdc.router.OutboxRouter` and each option as
                 `transforms.<alias>.<option>`. Options of Debezium's router keep their names. The task reports all invalid options
-                when it starts. Connect's validation endpoint reports them earlier, except for unknown names. Options are strings unless stated.
+                when it starts. Connect's validation endpoint reports them earlier, except for unknown names. Unless stated, an option is a string and has no default value.
                 """);
         for (RouterOption.Group group : RouterOption.Group.values()) {
             page.append("\n## ").append(group.title).append('\n');
             Arrays.stream(RouterOption.values())
                     .filter(option -> option.group == group)
-                    .forEach(option -> page.append(section(option)));
+                    .forEach(option ->
+                            page.append(section(option).stripTrailing()).append('\n'));
         }
         return page.toString();
     }
@@ -103,8 +104,7 @@ class ReferencePagesTest {
                 + (accepted.isEmpty() || accepted.equals("the name of a column")
                         ? ""
                         : "- Accepted: " + accepted + "\n")
-                + "- Default: " + (value == null ? "(not set)" : "`" + value + "`") + "\n"
-                + "- Importance: " + option.importance.name().toLowerCase(Locale.ROOT) + "\n";
+                + (value == null ? "" : "- Default: `" + value + "`\n");
     }
 
     private static String typeOf(RouterOption option) {
@@ -184,11 +184,13 @@ class ReferencePagesTest {
 
                 ## Reasons
 
-                | Code | Meaning | Remedy |
-                | --- | --- | --- |
+                The header `outbox.error.message` ends with the remedy. Apply it, then [redrive the letter](../how-to/redrive-dead-letters.md).
+
+                | Code | Meaning |
+                | --- | --- |
                 """);
         for (DeadLetterReason reason : DeadLetterReason.values()) {
-            page.append("| `%s` | %s | %s |\n".formatted(reason.name(), reason.meaning, reason.remedy));
+            page.append("| `%s` | %s |\n".formatted(reason.name(), reason.meaning));
         }
         return page.toString();
     }

@@ -6,15 +6,19 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,10 +49,10 @@ class ReferencePageTest {
         StringBuilder page = new StringBuilder("""
                 # outboxctl
 
-                Exit codes: 0 success, 1 failure, 2 invalid arguments, 130 interrupted. A command that has more lists them. Errors go to stderr.
+                Exit codes: 0 success, 1 failure, 2 invalid arguments, 130 interrupted. Each command lists only what it adds to these. Errors go to stderr.
 
-                Connection settings come from flags, then the environment, then the properties file of `--config`.
-                `demo` and `up` take addresses only from flags.
+                Every command takes `--help`, `--version` and `--config=FILE`. [Connection settings](configuration.md) gives the precedence of
+                the sources below, and the formats of durations and times. A time can also be an age, such as `24h`.
 
                 | Flag | Environment | File |
                 | --- | --- | --- |
@@ -56,14 +60,12 @@ class ReferencePageTest {
                 | `--bootstrap-servers`, `--kafka-config` | `KAFKA_BOOTSTRAP_SERVERS` | `kafka.<client property>` |
                 | `--connect-url`, `--connect-user` | `CONNECT_URL`, `CONNECT_USER`, `CONNECT_PASSWORD` | `connect.url`, `connect.user`, `connect.password` |
 
-                Durations: `30s`, `90min`, `1h30m`, `PT1H`. Times: `2026-01-05T08:00:00Z`, `2026-01-05 08:00:00+00`,
-                `2026-01-05` (midnight UTC), or an age such as `24h`.
-
                 `up` prints shell assignments for `JDBC_URL` (with a password only for the embedded database),
                 `KAFKA_BOOTSTRAP_SERVERS`, `CONNECT_URL`, `MONITOR_URL`, `POSTGRES_PID` (embedded only), `KAFKA_PID` and `CONNECT_PID`.
                 `demo` without `--exit` prints `MONITOR_URL` to stderr after the first event. Both print alerts to stderr.
                 """);
         List<CommandLine> commands = commands(root).toList();
+        commands.forEach(ReferencePageTest::omitWhatAllCommandsShare);
         Map<List<String>, List<OptionSpec>> uses = commands.stream()
                 .flatMap(command -> command.getCommandSpec().options().stream())
                 .collect(Collectors.groupingBy(ReferencePageTest::text, LinkedHashMap::new, Collectors.toList()));
@@ -82,29 +84,64 @@ class ReferencePageTest {
                 .append(new Help(root.getCommandSpec(), Help.defaultColorScheme(Ansi.OFF))
                         .optionListExcludingGroups(flags))
                 .append("```\n");
-        commands.forEach(command -> section(
-                page, command, flags.stream().map(ReferencePageTest::text).toList()));
+        Map<List<String>, String> describedAt = new HashMap<>();
+        for (CommandLine command : commands) {
+            page.append(
+                    section(command, flags.stream().map(ReferencePageTest::text).toList(), describedAt));
+        }
         return page.toString();
     }
 
-    private static void section(StringBuilder page, CommandLine command, List<List<String>> common) {
-        List<OptionSpec> own = command.getCommandSpec().options().stream()
+    private static void omitWhatAllCommandsShare(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
+        Stream.of("--help", "--version", "--config")
+                .map(spec::findOption)
+                .filter(Objects::nonNull)
+                .forEach(spec::remove);
+        Map<String, String> exitCodes = new LinkedHashMap<>(spec.usageMessage().exitCodeList());
+        exitCodes.values().removeAll(List.of("failed", "the command failed", "could not check", "invalid arguments"));
+        spec.usageMessage().exitCodeList(exitCodes);
+    }
+
+    /** {@code describedAt} collects the first command that describes each flag, to which later commands refer. */
+    private static String section(
+            CommandLine command, List<List<String>> common, Map<List<String>, String> describedAt) {
+        CommandSpec spec = command.getCommandSpec();
+        String name = spec.qualifiedName();
+        String heading = "\n## " + name + "\n\n";
+        if (!command.getSubcommands().isEmpty() && spec.options().isEmpty()) {
+            return heading + String.join(" ", spec.usageMessage().description()) + "\n"
+                    + Stream.of(spec.aliases())
+                            .map(alias -> "`" + alias + "` is an alias.\n")
+                            .collect(Collectors.joining());
+        }
+        List<OptionSpec> options = spec.options().stream()
                 .filter(option -> !option.hidden() && !common.contains(text(option)))
                 .toList();
+        Map<String, List<OptionSpec>> byCommand = options.stream()
+                .collect(Collectors.groupingBy(
+                        option -> describedAt.computeIfAbsent(text(option), text -> name),
+                        TreeMap::new,
+                        Collectors.toList()));
+        // A reference to one or two flags would save the reader nothing.
+        byCommand
+                .entrySet()
+                .removeIf(
+                        group -> group.getKey().equals(name) || group.getValue().size() < 3);
+        List<OptionSpec> own = new ArrayList<>(options);
+        byCommand.values().forEach(own::removeAll);
         command.getHelpSectionMap()
                 .put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, help -> help.optionListExcludingGroups(own));
-        // Each subcommand has a section, which starts with the same description.
-        command.getHelpSectionMap()
-                .put(
-                        UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
-                        help -> help.subcommands().keySet().stream()
-                                .map(names -> "  " + names + "\n")
-                                .collect(Collectors.joining()));
-        page.append("\n## ")
-                .append(command.getCommandSpec().qualifiedName())
-                .append("\n\n```\n")
-                .append(command.getUsageMessage(Ansi.OFF))
-                .append("```\n");
+        String references = byCommand.entrySet().stream()
+                .map(other -> "\nSee [`%s`](#%s) for %s.\n"
+                        .formatted(
+                                other.getKey(),
+                                other.getKey().replace(' ', '-'),
+                                other.getValue().stream()
+                                        .map(option -> "`" + option.longestName() + "`")
+                                        .collect(Collectors.joining(", "))))
+                .collect(Collectors.joining());
+        return heading + "```\n" + command.getUsageMessage(Ansi.OFF) + "```\n" + references;
     }
 
     /** An alias maps to the same command. */
