@@ -16,7 +16,8 @@
 --   outbox_delete_old      deletes one batch of old rows from a plain outbox
 --
 -- The functions run with the owner's privileges. Only members of outbox_owner can call them, except that
--- outbox_cdc and outbox_monitor can call outbox_keep_events and outbox_keep_rows, and outbox_cdc outbox_letter_limit.
+-- outbox_cdc and outbox_monitor can call outbox_keep_events and outbox_keep_rows, and outbox_cdc can also call
+-- outbox_letter_limit and outbox_release_rows.
 --
 -- Functions that remove events set row_security = off, so that a policy causes an error instead of hiding rows.
 --
@@ -72,6 +73,15 @@ CREATE TABLE IF NOT EXISTS public.outbox_kept_row (
     event_id text        PRIMARY KEY,
     kept_at  timestamptz NOT NULL DEFAULT clock_timestamp()
 );
+
+DO $kept$
+BEGIN
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_kept_row'::regclass AND attname = 'kept_for') THEN
+        -- The slots whose connectors need the row. An empty name stands for any other caller.
+        ALTER TABLE public.outbox_kept_row ADD COLUMN kept_for text[] NOT NULL DEFAULT '{""}';
+    END IF;
+END
+$kept$;
 
 -- Unlogged, so that a crash or a failover, which can lose rows of outbox_kept_row, makes maintenance check again.
 CREATE UNLOGGED TABLE IF NOT EXISTS public.outbox_large_row (
@@ -219,12 +229,24 @@ $keep$;
 
 -- Protects the rows of dead letters from retention. The connector or relay calls this before it confirms a position after
 -- them. Ids that are too long for the index are ignored, since they cannot be an outbox row's primary key either.
+-- A connector passes its slot in a session setting, so that the same call works with every version of this script.
 CREATE OR REPLACE FUNCTION public.outbox_keep_rows(event_ids text[]) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $rows$
-    INSERT INTO public.outbox_kept_row (event_id)
-    SELECT DISTINCT id FROM unnest(event_ids) AS id WHERE octet_length(id) BETWEEN 1 AND 2000 ORDER BY id
-    ON CONFLICT (event_id) DO UPDATE SET kept_at = excluded.kept_at
+    INSERT INTO public.outbox_kept_row AS kept (event_id, kept_for)
+    SELECT DISTINCT id, ARRAY[coalesce(current_setting('outbox_script.slot', true), '')]
+    FROM unnest(event_ids) AS id WHERE octet_length(id) BETWEEN 1 AND 2000 ORDER BY id
+    ON CONFLICT (event_id) DO UPDATE
+    SET kept_at = excluded.kept_at, kept_for = array_remove(kept.kept_for, excluded.kept_for[1]) || excluded.kept_for
 $rows$;
+
+-- Undoes outbox_keep_rows for one slot, whose connector has since delivered these events. Rows that others need stay protected.
+CREATE OR REPLACE FUNCTION public.outbox_release_rows(event_ids text[], slot text) RETURNS void
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $release$
+    -- Lock in the order of outbox_keep_rows, to avoid deadlocks.
+    SELECT FROM public.outbox_kept_row WHERE event_id = ANY (event_ids) ORDER BY event_id FOR UPDATE;
+    UPDATE public.outbox_kept_row SET kept_for = array_remove(kept_for, slot) WHERE event_id = ANY (event_ids) AND slot <> '';
+    DELETE FROM public.outbox_kept_row WHERE event_id = ANY (event_ids) AND kept_for = '{}'
+$release$;
 
 -- Lowers large_row_bytes to fit the connector's size limit for dead letters. This protects the rows of oversized dead
 -- letters that are missing from outbox_kept_row, because they predate this connector or a failover lost the entry.
@@ -464,6 +486,7 @@ $delete$;
 
 CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark', 'public.outbox_kept_row',
     'public.outbox_large_row', 'public.outbox_letter_scan'], ARRAY['public.outbox_keep_rows(text[])', 'public.outbox_letter_limit(int)',
+    'public.outbox_release_rows(text[], text)',
     'public.outbox_kept_query()', 'public.outbox_kept_reason()', 'public.outbox_note_large_rows(regclass, tid[])',
     'public.outbox_look_at_columns()', 'public.outbox_altered_rows()', 'public.outbox_lacks_events(name)',
     'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
@@ -476,7 +499,9 @@ REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]), public.outbox_kept_query
     public.outbox_note_large_rows(regclass, tid[]) FROM PUBLIC;
 REVOKE ALL ON FUNCTION public.outbox_letter_limit(int), public.outbox_look_at_columns(), public.outbox_altered_rows() FROM PUBLIC;
 REVOKE ALL ON FUNCTION public.outbox_lacks_events(name) FROM PUBLIC;
-GRANT EXECUTE ON FUNCTION public.outbox_letter_limit(int) TO outbox_cdc;
+REVOKE ALL ON FUNCTION public.outbox_release_rows(text[], text) FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION public.outbox_letter_limit(int), public.outbox_release_rows(text[], text) TO outbox_cdc;
+GRANT SELECT ON public.outbox_kept_row TO outbox_cdc;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;
 GRANT SELECT ON public.outbox_upkeep, public.outbox_kept_row TO outbox_monitor;
 

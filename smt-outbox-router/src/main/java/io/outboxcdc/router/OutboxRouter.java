@@ -2,6 +2,7 @@ package io.outboxcdc.router;
 
 import io.debezium.config.Field;
 import io.debezium.transforms.outbox.EventRouter;
+import io.outboxcdc.router.internal.StopTaskError;
 import io.outboxcdc.router.internal.config.Choice;
 import io.outboxcdc.router.internal.config.RouterOption;
 import io.outboxcdc.router.internal.config.Settings;
@@ -83,7 +84,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
     @Override
     public void configure(Map<String, ?> options) {
         Settings settings = SettingsReader.read(options);
-        plan = new Plan(settings, new ChangeReader(settings), new EventRules(settings, clock));
+        plan = new Plan(settings, new ChangeReader(settings, EventGate.CATALOG), new EventRules(settings, clock));
         FallbackMetrics.register(counts);
     }
 
@@ -106,7 +107,19 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
             throw new IllegalStateException("OutboxRouter has not been configured; call configure before apply.");
         }
         EventGate gate = EventGate.current();
-        gate.throwIfFailed();
+        try {
+            return apply(record, gate, current);
+        } catch (RequestedFailure e) {
+            throw e.failure;
+        } catch (RuntimeException e) {
+            if (gate.maySkip(record)) {
+                StopTaskError.throwIfCalledByConnect(e);
+            }
+            throw e;
+        }
+    }
+
+    private @Nullable R apply(R record, EventGate gate, Plan current) {
         if (current.settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD) {
             if (!gate.admits(record)) {
                 return null;
@@ -151,6 +164,9 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
                 R published = Output.current()
                         .event(routed, current.settings.expansion().isPresent());
                 count(publish);
+                if (published != null) {
+                    EventGate.current().recordEvent(event);
+                }
                 return published;
             } catch (RejectedException e) {
                 verdict = new Verdict.DeadLetter(new Change.Refused(event, e.reason, e.why));
@@ -186,9 +202,9 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
 
     private @Nullable R deadLetter(R record, Verdict.DeadLetter letter, Settings settings) {
         if (settings.onInvalidEvent() == Choice.OnInvalidEvent.FAIL) {
-            throw new DataException(
+            throw new RequestedFailure(new DataException(
                     DeadLetterRecord.message(letter) + " To send such rows to a dead-letter topic instead," + " set "
-                            + RouterOption.ON_INVALID.key + " to " + Choice.OnInvalidEvent.DEAD_LETTER.text() + ".");
+                            + RouterOption.ON_INVALID.key + " to " + Choice.OnInvalidEvent.DEAD_LETTER.text() + "."));
         }
         DeadLetterRecord dead = DeadLetterRecord.of(letter, settings, clock.millis());
         if (letter.event().isMessage() && !dead.complete()) {
@@ -222,9 +238,9 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
             case WARN -> LOG.warn("Outbox row {} was updated; the update is dropped", id);
             case ERROR -> LOG.error("Outbox row {} was updated; the update is dropped", id);
             case FATAL ->
-                throw new IllegalStateException("Outbox row " + id
+                throw new RequestedFailure(new IllegalStateException("Outbox row " + id
                         + " was updated, but only inserts are published. Insert a new row instead, or set "
-                        + RouterOption.ON_UPDATE.key + " to " + Choice.OnUpdate.WARN.text() + ".");
+                        + RouterOption.ON_UPDATE.key + " to " + Choice.OnUpdate.WARN.text() + "."));
         }
     }
 

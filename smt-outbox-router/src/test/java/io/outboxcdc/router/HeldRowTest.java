@@ -54,6 +54,7 @@ class HeldRowTest {
     private static Verdict release(String option, String value) {
         Settings settings = SettingsReader.read(Map.of(option, value));
         return new EventRules(settings, Clock.systemUTC())
-                .evaluate(new ChangeReader(settings).readHeld(aRow().record(), Optional.empty()));
+                .evaluate(new ChangeReader(settings, (record, table) -> Optional.empty())
+                        .readHeld(aRow().record(), Optional.empty()));
     }
 }

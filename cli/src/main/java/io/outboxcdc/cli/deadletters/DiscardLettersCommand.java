@@ -43,7 +43,7 @@ final class DiscardLettersCommand extends LetterCommand {
             return output.finish("nothing-to-do", 0);
         }
         if (!allPipelines) {
-            letters.requireNoOtherHoldingPipeline();
+            letters.requireNoOtherPipeline();
         }
         if (confirmation.isDryRun()) {
             output.say("Dry run: nothing was changed.");

@@ -49,9 +49,12 @@ final class SimulatedWorker implements AutoCloseable {
     final List<SourceRecord> kafka = new ArrayList<>();
     final Map<String, String> config = new HashMap<>(Map.of(
             "heartbeat.interval.ms", "1000",
+            "topic.prefix", "test",
             "transforms", "r",
             "transforms.r.type", OutboxRouter.class.getName(),
             "transforms.r.on.invalid.event", "hold"));
+
+    long firstLsn;
 
     private final StreamSettings settings;
     private final boolean exactlyOnce;
@@ -61,6 +64,7 @@ final class SimulatedWorker implements AutoCloseable {
     private TaskGate gate = new TaskGate(disabled);
     private Map<String, ?> stored = Map.of();
     private Map<String, ?> acknowledged = Map.of();
+    private Runnable beforeCommit = () -> {};
     private int read;
 
     SimulatedWorker(TestDatabase database, String slot, boolean exactlyOnce) {
@@ -83,6 +87,9 @@ final class SimulatedWorker implements AutoCloseable {
     void restart() {
         gate.stop();
         gate = new TaskGate(disabled);
+        if (exactlyOnce) {
+            beforeCommit = gate.deferUntilCommit();
+        }
         inFlight.clear();
         acknowledged = stored;
         router.configure(
@@ -94,7 +101,11 @@ final class SimulatedWorker implements AutoCloseable {
     void reconnect() {
         gate.stop();
         read = stored.get("read") instanceof Integer position ? position : 0;
-        gate.start(settings, config, new ContinuityGuard.Start(stored, true, stored, read + 1L, false), exactlyOnce);
+        gate.start(
+                settings,
+                config,
+                new ContinuityGuard.Start(stored, true, stored, firstLsn + read + 1, false),
+                exactlyOnce);
     }
 
     /** Transforms one batch, or crashes after {@code crashAfter} of its records. */
@@ -115,6 +126,7 @@ final class SimulatedWorker implements AutoCloseable {
         if (crashAfter <= batch.size()) {
             restart();
         } else if (exactlyOnce) {
+            beforeCommit.run();
             acknowledge(Integer.MAX_VALUE);
             storeOffset();
         }
@@ -166,7 +178,7 @@ final class SimulatedWorker implements AutoCloseable {
                     .put("payload", row.payload());
             Struct change = new Struct(CHANGE)
                     .put("after", after)
-                    .put("source", new Struct(SOURCE).put("lsn", (long) read))
+                    .put("source", new Struct(SOURCE).put("lsn", firstLsn + read))
                     .put("op", "c")
                     .put("ts_ms", System.currentTimeMillis());
             records.add(new SourceRecord(Map.of(), Map.of("read", read), "test.public.outbox", CHANGE, change));

@@ -57,6 +57,21 @@ public record KeptRows(Connection connection, TableId outbox) {
         Sql.execute(connection, "DELETE FROM " + table() + " WHERE event_id IN (" + ids + ")");
     }
 
+    /** As {@link #release(String)}, but a row that is kept for one of {@code exceptSlots} stays protected for that slot. */
+    public void release(String ids, List<String> exceptSlots) throws SQLException {
+        if (exceptSlots.isEmpty()) {
+            release(ids);
+            return;
+        }
+        Sql.execute(
+                connection,
+                "UPDATE " + table()
+                        + " SET kept_for = ARRAY(SELECT unnest(kept_for) INTERSECT SELECT unnest(?::text[])) WHERE event_id IN ("
+                        + ids + ")",
+                (Object) exceptSlots.toArray(String[]::new));
+        release("SELECT event_id FROM " + table() + " WHERE kept_for = '{}'");
+    }
+
     /**
      * Keeps the rows of the letters that have arrived since the last call, in case their publisher did not. If that provably covers
      * all letters of the connector, it also releases the rows that were kept only because they might have one.

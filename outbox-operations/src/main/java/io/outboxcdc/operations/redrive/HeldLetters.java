@@ -2,12 +2,9 @@ package io.outboxcdc.operations.redrive;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.HoldTables;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
 
 import java.sql.SQLException;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -55,8 +52,8 @@ record HeldLetters(LetterSource source, HoldTables holds) {
                 .collect(Collectors.joining("", "false", ""));
     }
 
-    /** The slots of other pipelines that hold on these outboxes. One that lags has not stored its hold yet, so all of them count. */
-    Set<String> otherPipelines() throws SQLException {
+    /** The slots of the pipelines that hold on these outboxes. One that lags has not stored its hold yet, so all of them count. */
+    Set<String> holdingSlots() throws SQLException {
         Set<String> slots = new TreeSet<>();
         for (TableId outbox : holds.outboxes()) {
             Sql.texts(
@@ -64,11 +61,9 @@ record HeldLetters(LetterSource source, HoldTables holds) {
                             HOLDING_SLOTS.formatted(
                                     Sql.related(outbox, "hold_reader").sql(),
                                     Sql.related(outbox, "waiting").sql()))
-                    .forEach(slot -> slots.add(Shard.of(slot).base()));
+                    .forEach(slots::add);
         }
-        Optional<String> own = source.outbox().connector().flatMap(Pipeline::slot);
-        own.ifPresent(slot -> slots.remove(Shard.of(slot).base()));
-        return own.isEmpty() && slots.size() == 1 ? Set.of() : slots;
+        return slots;
     }
 
     /** {@code events} is a query for {@code (target, event)}. */

@@ -15,7 +15,9 @@ public enum RedriveOutcome {
     STILL_INVALID(
             "The id or key is blank, or the aggregate type has no valid topic. Correct it with --set, or change the router's options."),
     ROW_REJECTED(
-            "A constraint rejects the row, or the row changed during the redrive. Correct it with --set, and rerun.");
+            "A constraint rejects the row, or the row changed during the redrive. Correct it with --set, and rerun."),
+    SHARED_OUTBOX(
+            "The event is already in its topic, but another pipeline of this outbox may still lack it. Redrive it there if so, then discard this letter with --all-pipelines.");
 
     public final String advice;
 

@@ -12,6 +12,8 @@ public record RedrivePlan(List<Group> groups) {
     /** What may be true of an event. */
     public enum Fact {
         IN_TOPIC,
+        /** Resolving its letter would also resolve that of another pipeline. */
+        SHARED,
         SEVERAL_ROWS,
         /** The router would reject it, even with the corrections. */
         UNROUTABLE,
@@ -30,7 +32,7 @@ public record RedrivePlan(List<Group> groups) {
 
     static RedriveOutcome outcome(Set<Fact> facts, RedriveOptions options) {
         if (facts.contains(Fact.IN_TOPIC)) {
-            return RedriveOutcome.DELIVERED;
+            return facts.contains(Fact.SHARED) ? RedriveOutcome.SHARED_OUTBOX : RedriveOutcome.DELIVERED;
         }
         if (facts.contains(Fact.SEVERAL_ROWS)) {
             return RedriveOutcome.ROW_AMBIGUOUS;

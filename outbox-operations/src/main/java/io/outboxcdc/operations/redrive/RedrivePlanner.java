@@ -58,7 +58,7 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
     private static final String HOLD_BACK = """
             UPDATE plan SET facts = facts || '{AFTER_UNRESOLVED}'
             FROM (SELECT aggregate_type, aggregate_id, min(origin) AS origin FROM (
-                SELECT aggregate_type, aggregate_id, origin FROM plan WHERE outcome NOT IN ('REDRIVE', 'DELIVERED')
+                SELECT aggregate_type, aggregate_id, origin FROM plan WHERE outcome NOT IN ('REDRIVE', 'DELIVERED', 'SHARED_OUTBOX')
                 UNION ALL SELECT aggregate_type, aggregate_id, origin FROM letter JOIN history USING (target, event) WHERE NOT selected
                 UNION ALL SELECT corrected.aggregate_type, corrected.aggregate_id, origin FROM letter JOIN history USING (target, event)
                     JOIN (SELECT DISTINCT original_type, original_key, aggregate_type, aggregate_id FROM plan) AS corrected
@@ -100,6 +100,9 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
         PublishedEvents published = new PublishedEvents(source);
         published.load();
         published.markDelivered();
+        if (!new OtherPipelines(source).slots().isEmpty()) {
+            mark(Fact.SHARED, "'IN_TOPIC' = ANY (facts)");
+        }
         mark(
                 Fact.UNROUTABLE,
                 "event_id = '' OR aggregate_id !~ '[^[:space:]]' OR NOT EXISTS (SELECT FROM route WHERE (target, aggregate_type) = (plan.target, plan.aggregate_type))");

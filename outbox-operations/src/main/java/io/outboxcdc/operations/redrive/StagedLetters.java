@@ -49,6 +49,7 @@ public final class StagedLetters {
     private final LetterSource source;
     private final List<TableId> journals = new ArrayList<>();
     private final Map<String, KeptRows> keptByTarget = new HashMap<>();
+    private final Map<String, List<String>> unregisteredByTarget = new HashMap<>();
 
     public StagedLetters(LetterSource source) {
         this.source = source;
@@ -84,13 +85,13 @@ public final class StagedLetters {
     }
 
     /** The journal, the kept rows and the hold decisions belong to the outbox, so a discard cannot be limited to one of its pipelines. */
-    public void requireNoOtherHoldingPipeline() throws SQLException {
-        Set<String> others = HeldLetters.of(source).otherPipelines();
+    public void requireNoOtherPipeline() throws SQLException {
+        Set<String> others = new OtherPipelines(source).slots();
         if (!others.isEmpty()) {
             throw new OperationException(
-                    "SHARED_OUTBOX: A discard applies to every pipeline of this outbox, so it would also release the events held for slot "
+                    "SHARED_OUTBOX: A discard applies to every pipeline of this outbox, so it would also give these events up for slot "
                             + String.join(", ", others)
-                            + ". Pass --all-pipelines to accept that. Nothing was changed.");
+                            + ". Redrive the dead letters that those pipelines need, then pass --all-pipelines. Nothing was changed.");
         }
     }
 
@@ -119,6 +120,7 @@ public final class StagedLetters {
                         .keep("SELECT event_id FROM letter WHERE target = " + target + " EXCEPT SELECT event_id FROM "
                                 + kept.get().table());
                 keptByTarget.put(target, kept.get());
+                unregisteredByTarget.put(target, new OtherPipelines(source).unregistered(outbox));
             }
         }
     }
@@ -130,7 +132,12 @@ public final class StagedLetters {
             source.execute(RESOLVE.formatted(journal.sql(), events), state);
         }
         for (Map.Entry<String, KeptRows> kept : keptByTarget.entrySet()) {
-            kept.getValue().release("SELECT event FROM (" + events + ") AS resolved WHERE target = " + kept.getKey());
+            kept.getValue()
+                    .release(
+                            "SELECT event FROM (" + events + ") AS resolved WHERE target = " + kept.getKey(),
+                            state.equals("redriven")
+                                    ? unregisteredByTarget.getOrDefault(kept.getKey(), List.of())
+                                    : List.of());
         }
     }
 

@@ -21,6 +21,7 @@ class RedrivePlanTest {
             IN_TOPIC,                            DELIVERED,     DELIVERED,         DELIVERED
             IN_TOPIC SEVERAL_ROWS OVERTAKEN,     DELIVERED,     DELIVERED,         DELIVERED
             IN_TOPIC ROW_DELETED,                DELIVERED,     DELIVERED,         DELIVERED
+            IN_TOPIC SHARED,                     SHARED_OUTBOX, SHARED_OUTBOX,     SHARED_OUTBOX
             SEVERAL_ROWS UNROUTABLE,             ROW_AMBIGUOUS, ROW_AMBIGUOUS,     ROW_AMBIGUOUS
             UNROUTABLE ROW_DELETED,              STILL_INVALID, STILL_INVALID,     STILL_INVALID
             ROW_DELETED,                         ROW_MISSING,   REDRIVE,           ROW_MISSING

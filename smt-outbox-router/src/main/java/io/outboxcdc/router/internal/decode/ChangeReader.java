@@ -25,6 +25,7 @@ public final class ChangeReader {
     private static final String OLD_KEY = "__debezium.oldkey";
 
     private final Settings settings;
+    private final CurrentColumns.Lookup catalog;
     private final TableFilter tables;
     private final @Nullable MessageReader messages;
     private final BoundedCache<SchemaIdentity, Envelope> envelopes = new BoundedCache<>(SCHEMA_CACHE_SIZE);
@@ -46,7 +47,8 @@ public final class ChangeReader {
 
     private record LastSeen(Schema schema, Envelope envelope) {}
 
-    public ChangeReader(Settings settings) {
+    public ChangeReader(Settings settings, CurrentColumns.Lookup catalog) {
+        this.catalog = catalog;
         this.settings = settings;
         this.tables = new TableFilter(settings.tables());
         this.messages = settings.messagePrefix()
@@ -86,7 +88,12 @@ public final class ChangeReader {
         Struct change = (Struct) record.value();
         Envelope envelope = envelope(change.schema());
         Struct row = Objects.requireNonNull(envelope.after(change));
-        return new OutboxEvent(envelope.heldOutbox(row, settings.columns(), heldWith), row, envelope, change);
+        OutboxTable table = envelope.heldOutbox(
+                row,
+                settings.columns(),
+                heldWith,
+                () -> envelope.table(change).flatMap(name -> catalog.find(record, name)));
+        return new OutboxEvent(table, row, envelope, change);
     }
 
     private Change message(ConnectRecord<?> record) {
@@ -114,11 +121,11 @@ public final class ChangeReader {
         return switch (operation) {
             case "c" ->
                 record.headers().lastWithName(OLD_KEY) == null
-                        ? event(envelope, change)
+                        ? event(record, envelope, change)
                         : new Change.OfOutbox(DropRule.UPDATE, id(envelope.after(change)));
             case "r" ->
                 settings.snapshotEvents() == Choice.SnapshotEvents.ROUTE
-                        ? event(envelope, change)
+                        ? event(record, envelope, change)
                         : new Change.OfOutbox(DropRule.SNAPSHOT, Optional.empty());
             case "u" -> new Change.OfOutbox(DropRule.UPDATE, id(envelope.after(change)));
             case "d" -> new Change.OfOutbox(DropRule.DELETE, Optional.empty());
@@ -131,14 +138,14 @@ public final class ChangeReader {
         };
     }
 
-    private OutboxEvent event(Envelope envelope, Struct change) {
+    private OutboxEvent event(ConnectRecord<?> record, Envelope envelope, Struct change) {
         Struct row = envelope.after(change);
         if (row == null) {
             throw new DataException("Change record of table "
                     + envelope.position(change).tableOrUnknown()
                     + " has no row in after. Put the router before transforms that unwrap change records.");
         }
-        return new OutboxEvent(envelope.outbox(row, settings.columns(), change), row, envelope, change);
+        return new OutboxEvent(envelope.outbox(row, settings.columns(), record, catalog), row, envelope, change);
     }
 
     private Change tombstone(ConnectRecord<?> record) {

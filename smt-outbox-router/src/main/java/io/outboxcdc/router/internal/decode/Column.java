@@ -14,7 +14,7 @@ public final class Column {
     private final Field field;
     private final boolean hasDefault;
 
-    /** Stands for a column that a held row lacks, or has with an unusable type. Its value is always null. */
+    /** Stands for a column that an older row lacks, or has with an unusable type. Its value is always null. */
     static Column absent(String name) {
         return new Column(new Field(name, -1, Schema.OPTIONAL_STRING_SCHEMA));
     }

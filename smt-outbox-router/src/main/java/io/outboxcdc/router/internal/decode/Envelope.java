@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.decode;
 
 import io.outboxcdc.router.internal.config.Settings;
+import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
@@ -8,6 +9,7 @@ import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Reads the fields of Debezium's change envelope, which it looks up once per schema. Fields that only some connectors
@@ -34,6 +36,10 @@ public final class Envelope {
     private final Optional<TableName> nameInSchema;
     private final boolean message;
     private volatile @Nullable OutboxTable outbox;
+    private volatile @Nullable Outdated outdated;
+
+    /** How to read rows that predate a configured column. A row after {@code lsn} that still lacks it has another cause. */
+    private record Outdated(OutboxTable table, long lsn) {}
 
     /** Whether records of this schema are row changes. Like the stock router, it decides by the schema's name. */
     public static boolean isChange(@Nullable Schema schema) {
@@ -151,22 +157,49 @@ public final class Envelope {
     }
 
     /** Resolves the outbox's columns from the first row, and reuses them for all rows of this schema. */
-    OutboxTable outbox(Struct row, Settings.Columns columns, Struct change) {
+    OutboxTable outbox(Struct row, Settings.Columns columns, ConnectRecord<?> record, CurrentColumns.Lookup catalog) {
         OutboxTable known = outbox;
-        if (known == null) {
-            String name = table(change).map(TableName::toString).orElse("(unknown)");
-            known = OutboxTableReader.read(row.schema(), columns, name);
-            outbox = known;
+        if (known != null) {
+            return known;
         }
+        Struct change = (Struct) record.value();
+        Outdated earlier = outdated;
+        if (earlier == null && OutboxTableReader.ifFits(row.schema(), columns).isEmpty()) {
+            earlier = table(change)
+                    .flatMap(name -> catalog.find(record, name))
+                    .filter(now -> OutboxTableReader.predates(row.schema(), columns, now))
+                    .map(now -> new Outdated(
+                            OutboxTableReader.readPartly(row.schema(), columns, Optional.of(now)), now.lsn()))
+                    .orElse(null);
+            outdated = earlier;
+        }
+        if (earlier != null && wasInsertedBefore(change, earlier.lsn)) {
+            return earlier.table;
+        }
+        known = OutboxTableReader.read(row.schema(), columns, position(change).tableOrUnknown());
+        outbox = known;
         return known;
     }
 
-    OutboxTable heldOutbox(Struct row, Settings.Columns current, Optional<Settings.Columns> heldWith) {
+    private boolean wasInsertedBefore(Struct change, long limit) {
+        Struct position = source(change);
+        return operation(change).equals("c")
+                && position != null
+                && sourceLsn != null
+                && sourceLsn.of(position) instanceof Long lsn
+                && lsn < limit;
+    }
+
+    OutboxTable heldOutbox(
+            Struct row,
+            Settings.Columns current,
+            Optional<Settings.Columns> heldWith,
+            Supplier<Optional<CurrentColumns>> now) {
         OutboxTable known = outbox;
         if (known == null) {
             known = OutboxTableReader.ifFits(row.schema(), current)
                     .or(() -> heldWith.flatMap(earlier -> OutboxTableReader.ifFits(row.schema(), earlier)))
-                    .orElseGet(() -> OutboxTableReader.readPartly(row.schema(), current));
+                    .orElseGet(() -> OutboxTableReader.readPartly(row.schema(), current, now.get()));
             outbox = known;
         }
         return known;
@@ -174,7 +207,7 @@ public final class Envelope {
 
     /** Whether the change is of Debezium's signal table. A table that can be read as an outbox never is. */
     boolean isSignal(Struct change, Settings.Columns columns) {
-        if (outbox != null || after == null) {
+        if (outbox != null || outdated != null || after == null) {
             return false;
         }
         Schema rows = after.schema();

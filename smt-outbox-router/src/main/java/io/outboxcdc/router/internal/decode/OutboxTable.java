@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param placedHeaders the columns that are copied to headers unchanged
  * @param envelope wraps the payload, if any column has the placement {@code envelope}
  * @param partition the column for the record's partition
- * @param untyped the columns in use whose PostgreSQL type was dropped, or that a held row lacks
+ * @param untyped the columns in use whose PostgreSQL type was dropped, or that an older row lacks
  */
 public record OutboxTable(
         List<Column> all,

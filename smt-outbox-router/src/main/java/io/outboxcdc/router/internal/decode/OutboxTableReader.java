@@ -6,8 +6,11 @@ import io.outboxcdc.router.internal.config.Settings;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.errors.DataException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +20,7 @@ import java.util.stream.Collectors;
 /** Finds the outbox's columns in a row schema, and reports all missing columns and unsupported types together. */
 final class OutboxTableReader {
 
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxTableReader.class);
     private static final Set<Schema.Type> INTEGER_TYPES =
             EnumSet.of(Schema.Type.INT8, Schema.Type.INT16, Schema.Type.INT32, Schema.Type.INT64);
     private static final Set<Schema.Type> VERSION_TYPES =
@@ -26,8 +30,13 @@ final class OutboxTableReader {
     private final Schema rows;
     private final List<String> problems = new ArrayList<>();
 
+    /** For each option without a column, the names that it accepts. */
+    private final List<List<String>> missing = new ArrayList<>();
+
     /** The columns that are unusable or whose type was dropped. A column appears once for each option that uses it. */
     private final List<Column> untyped = new ArrayList<>();
+
+    private boolean maybeRenamed;
 
     private OutboxTableReader(Schema rows) {
         this.rows = rows;
@@ -55,9 +64,29 @@ final class OutboxTableReader {
         return reader.problems.isEmpty() ? Optional.of(table) : Optional.empty();
     }
 
-    /** Omits the missing columns that an event can do without. Any other mismatch makes each row a dead letter. */
-    static OutboxTable readPartly(Schema rows, Settings.Columns names) {
-        return new OutboxTableReader(rows).table(names);
+    /** Whether the only mismatch is that the rows lack columns which the table has now. */
+    static boolean predates(Schema rows, Settings.Columns names, CurrentColumns now) {
+        OutboxTableReader reader = new OutboxTableReader(rows);
+        reader.table(names);
+        return reader.problems.size() == reader.missing.size()
+                && reader.missing.stream().noneMatch(accepted -> Collections.disjoint(accepted, now.captured()));
+    }
+
+    /**
+     * Omits the missing columns that an event can do without. Any other mismatch makes each row a dead letter. So does a column that
+     * may have been renamed, because omitting it would lose its value.
+     */
+    static OutboxTable readPartly(Schema rows, Settings.Columns names, Optional<CurrentColumns> now) {
+        OutboxTableReader reader = new OutboxTableReader(rows);
+        reader.maybeRenamed = now.isPresent()
+                && !rows.fields().stream().map(Field::name).allMatch(now.get().all()::contains);
+        OutboxTable table = reader.table(names);
+        LOG.warn(
+                "Rows with schema {} predate a column change: {}. They {}.",
+                rows.name(),
+                String.join("; ", reader.problems),
+                table.untyped().isEmpty() ? "are published without those columns" : "may become dead letters");
+        return table;
     }
 
     private OutboxTable table(Settings.Columns names) {
@@ -156,6 +185,10 @@ final class OutboxTableReader {
                 names.stream().flatMap(name -> find(name).stream()).findFirst();
         if (column.isEmpty()) {
             problems.add("there is no column " + String.join(" or ", names) + " (" + option.key + ")");
+            missing.add(names);
+            if (maybeRenamed) {
+                unusable(names.get(0));
+            }
         }
         return column;
     }

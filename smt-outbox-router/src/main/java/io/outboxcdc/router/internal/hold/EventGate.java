@@ -1,6 +1,8 @@
 package io.outboxcdc.router.internal.hold;
 
+import io.outboxcdc.router.internal.decode.CurrentColumns;
 import io.outboxcdc.router.internal.decode.OutboxEvent;
+import io.outboxcdc.router.internal.decode.TableName;
 import io.outboxcdc.router.internal.route.Verdict;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -14,6 +16,9 @@ import java.util.Optional;
  * transforms on the thread that polls the task, so the task binds its gate to that thread.
  */
 public class EventGate {
+
+    public static final CurrentColumns.Lookup CATALOG =
+            (record, table) -> current().columns(record, table);
 
     private static final EventGate NONE = new EventGate();
     private static final ThreadLocal<EventGate> BOUND = new ThreadLocal<>();
@@ -30,8 +35,17 @@ public class EventGate {
         BOUND.remove();
     }
 
-    /** With {@code errors.tolerance=all} Connect skips a failed record. No later one may then move the offset past it. */
-    public void throwIfFailed() {}
+    /** Whether Connect may skip the record if the router throws. True if the connector's configuration is unknown. */
+    public boolean maySkip(ConnectRecord<?> record) {
+        return StockTaskLink.maySkip(record);
+    }
+
+    Optional<CurrentColumns> columns(ConnectRecord<?> record, TableName table) {
+        return StockTaskLink.columns(record, table);
+    }
+
+    /** Records an event that is about to be sent to its topic. */
+    public void recordEvent(OutboxEvent event) {}
 
     /** The event in a record that was held. Its row may predate the router's settings, so the task has already read it. */
     public Optional<OutboxEvent> released(ConnectRecord<?> record) {

@@ -45,7 +45,7 @@ public record HoldOptions(Map<String, String> config) {
         if (value("heartbeat.interval.ms").matches("0*")) {
             needs.add("heartbeat.interval.ms above 0, so that the slot advances past held events");
         }
-        if (value("errors.tolerance").equals("all")) {
+        if (toleratesErrors()) {
             needs.add("errors.tolerance=none, so that Connect skips no record");
         }
         if (value("transaction.boundary").matches("interval|connector")) {
@@ -78,6 +78,10 @@ public record HoldOptions(Map<String, String> config) {
 
     boolean hasOtherBroker() {
         return routers().stream().anyMatch(prefix -> settings(prefix).broker() != Choice.Broker.KAFKA);
+    }
+
+    boolean toleratesErrors() {
+        return value("errors.tolerance").equals("all");
     }
 
     boolean hasRouter() {

@@ -54,7 +54,7 @@ final class HoldingStream {
     private long releaseFirst;
 
     HoldingStream(Settings router, HoldStartup.Result start) {
-        reader = new ChangeReader(router);
+        reader = new ChangeReader(router, EventGate.CATALOG);
         maxHeld = router.maxHeldAggregates();
         session = start.session();
         ledger = new HoldLedger(session, router.columns());

@@ -37,6 +37,7 @@ final class KeptRows {
     private final HoldOptions options;
     private final DatabaseRetry retry;
     private final DisabledSafeguards disabled;
+    private final RowReleases releases;
     private int letterLimit;
     private boolean limitPending;
     private final Map<String, List<String>> pendingByTable = new HashMap<>();
@@ -54,6 +55,7 @@ final class KeptRows {
         this.disabled = disabled;
         this.settings = settings;
         this.options = options;
+        this.releases = new RowReleases(settings.slot());
     }
 
     static boolean isOnlyCopy(Verdict.DeadLetter letter, boolean complete) {
@@ -79,7 +81,12 @@ final class KeptRows {
         add(letter.event(), uncommittedByTable);
     }
 
+    void published(OutboxEvent event) {
+        releases.published(event);
+    }
+
     void beforeCommit() {
+        releases.beforeCommit();
         uncommittedByTable.forEach((table, ids) -> pendingByTable
                 .computeIfAbsent(table, first -> new ArrayList<>())
                 .addAll(ids));
@@ -89,11 +96,14 @@ final class KeptRows {
         }
     }
 
-    private static boolean add(OutboxEvent event, Map<String, List<String>> idsByTable) {
-        return !event.isMessage()
-                && idsByTable
-                        .computeIfAbsent(event.source().tableOrUnknown(), table -> new ArrayList<>())
-                        .add(Aggregate.text(event.id()));
+    private boolean add(OutboxEvent event, Map<String, List<String>> idsByTable) {
+        if (event.isMessage()) {
+            return false;
+        }
+        String table = event.source().tableOrUnknown();
+        String id = Aggregate.text(event.id());
+        releases.kept(table, id);
+        return idsByTable.computeIfAbsent(table, first -> new ArrayList<>()).add(id);
     }
 
     /** Keeps an empty list of rows, so that a refusal shows at the start and not at the first dead letter. */
@@ -105,6 +115,7 @@ final class KeptRows {
                     "SELECT set_config('lock_timeout', '100ms', false), set_config('default_transaction_read_only', 'off', false)",
                     row -> true);
             for (OutboxObjects outbox : OutboxObjects.withKeptRows(probe, settings)) {
+                releases.load(probe, outbox);
                 keepRows(probe, outbox, List.of());
             }
         } catch (SQLException e) {
@@ -144,10 +155,22 @@ final class KeptRows {
         if (letterLimit == 0) {
             readLimit();
         }
-        if ((limitPending || !pendingByTable.isEmpty())
+        if ((limitPending || !pendingByTable.isEmpty() || releases.arePending())
                 && (failure == null || System.nanoTime() - triedNanos > RETRY_NANOS)) {
             flush();
+            release();
         } else if (session != null && System.nanoTime() - triedNanos > IDLE_NANOS) {
+            close();
+        }
+    }
+
+    private void release() {
+        try {
+            if (failure == null && releases.arePending()) {
+                releases.write(connected());
+            }
+        } catch (SQLException e) {
+            failure = e;
             close();
         }
     }
@@ -219,8 +242,9 @@ final class KeptRows {
             // upgrade.
             session.one(
                     "SELECT set_config('synchronous_commit', 'local', false), set_config('lock_timeout', '0', false),"
-                            + " set_config('default_transaction_read_only', 'off', false)",
-                    row -> true);
+                            + " set_config('default_transaction_read_only', 'off', false), set_config('outbox_script.slot', ?, false)",
+                    row -> true,
+                    settings.slot());
             outboxes = OutboxObjects.withKeptRows(session, settings);
         }
         return session;

@@ -10,7 +10,9 @@ import io.debezium.pipeline.signal.actions.SignalActionProvider;
 import io.debezium.pipeline.spi.Partition;
 import io.debezium.spi.schema.DataCollectionId;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
+import io.outboxcdc.router.internal.decode.CurrentColumns;
 import io.outboxcdc.router.internal.decode.SignalTables;
+import io.outboxcdc.router.internal.decode.TableName;
 import io.outboxcdc.router.internal.delivery.DisabledSafeguards;
 import io.outboxcdc.router.internal.route.Verdict;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -24,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Protects the rows of dead letters under Debezium's own task or engine, where the router has no access to the database. Debezium passes its
+ * Gives the router the connector's settings, and so access to the database, under Debezium's own task or engine. Debezium passes its
  * configuration to every provider of signal actions before it streams, so this needs no setting. It provides no action.
  *
  * <p>Every Debezium connector on the class path loads this class, so only {@link Postgres} may refer to the PostgreSQL connector.
@@ -74,11 +76,24 @@ public final class StockTaskLink implements SignalActionProvider {
         if (shared != null || !KeptRows.isOnlyCopy(letter, complete)) {
             return;
         }
-        WeakReference<CommonConnectorConfig> task = TASKS.get(source);
-        CommonConnectorConfig config = task == null ? null : task.get();
-        if (config != null) {
-            Postgres.write(config, rows -> rows.keep(letter, complete));
-        }
+        task(record).ifPresent(config -> Postgres.write(config, rows -> rows.keep(letter, complete)));
+    }
+
+    static boolean maySkip(ConnectRecord<?> record) {
+        // During a snapshot, the registered configuration may still be that of the previous task.
+        return "r".equals(member(record.value(), "op"))
+                || task(record)
+                        .map(config -> new HoldOptions(settings(config).asMap()).toleratesErrors())
+                        .orElse(true);
+    }
+
+    static Optional<CurrentColumns> columns(ConnectRecord<?> record, TableName table) {
+        return task(record).flatMap(config -> Postgres.catalog(config).read(table));
+    }
+
+    private static Optional<CommonConnectorConfig> task(ConnectRecord<?> record) {
+        return Optional.ofNullable(TASKS.get(new Source(source(record, "name"), source(record, "db"))))
+                .map(WeakReference::get);
     }
 
     private static String source(ConnectRecord<?> record, String field) {
@@ -90,6 +105,14 @@ public final class StockTaskLink implements SignalActionProvider {
     }
 
     private static final class Postgres {
+        static ColumnCatalog catalog(CommonConnectorConfig config) {
+            Configuration settings = settings(config);
+            return new ColumnCatalog(
+                    StreamSettings.of(settings, (PostgresConnectorConfig) config),
+                    settings.asMap(),
+                    new DatabaseRetry(Optional.empty()));
+        }
+
         static KeptRows open(CommonConnectorConfig config) {
             Configuration settings = settings(config);
             return new KeptRows(

@@ -3,15 +3,15 @@ package io.outboxcdc.router.internal.hold;
 import io.outboxcdc.router.internal.config.Settings;
 import io.outboxcdc.router.internal.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.continuity.StreamSettings;
+import io.outboxcdc.router.internal.decode.CurrentColumns;
 import io.outboxcdc.router.internal.decode.OutboxEvent;
+import io.outboxcdc.router.internal.decode.TableName;
 import io.outboxcdc.router.internal.delivery.DisabledSafeguards;
 import io.outboxcdc.router.internal.output.OutageWait;
 import io.outboxcdc.router.internal.output.RejectionHistory;
 import io.outboxcdc.router.internal.route.Verdict;
 import org.apache.kafka.connect.connector.ConnectRecord;
-import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.jspecify.annotations.Nullable;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -30,7 +30,8 @@ public final class TaskGate extends EventGate implements RejectionHistory {
     private final DisabledSafeguards disabled;
     private DatabaseRetry retry = new DatabaseRetry(Optional.empty());
     private boolean deferred;
-    private @Nullable ConnectException failure;
+    private boolean maySkip = true;
+    private Optional<ColumnCatalog> catalog = Optional.empty();
     private Optional<RedriveJournal> journal = Optional.empty();
     private Optional<KeptRows> keptRows = Optional.empty();
     private volatile Optional<HoldingStream> holds = Optional.empty();
@@ -47,10 +48,7 @@ public final class TaskGate extends EventGate implements RejectionHistory {
     /** From now on, the rows of complete letters are kept by the returned action, which must run before each Kafka commit. */
     public Runnable deferUntilCommit() {
         deferred = true;
-        return () -> {
-            throwIfFailed();
-            keptRows.ifPresent(KeptRows::beforeCommit);
-        };
+        return () -> keptRows.ifPresent(KeptRows::beforeCommit);
     }
 
     /**
@@ -63,6 +61,8 @@ public final class TaskGate extends EventGate implements RejectionHistory {
         if (keptRows.isEmpty()) {
             keptRows = Optional.of(new KeptRows(stream, new HoldOptions(config), retry, disabled));
             journal = Optional.of(new RedriveJournal(stream));
+            catalog = Optional.of(new ColumnCatalog(stream, config, retry));
+            maySkip = new HoldOptions(config).toleratesErrors();
         }
         Optional<Settings> router = new HoldOptions(config).router();
         Optional<HoldPosition> sent = exactlyOnce ? Optional.empty() : holds.map(HoldingStream::position);
@@ -76,7 +76,6 @@ public final class TaskGate extends EventGate implements RejectionHistory {
     }
 
     public List<SourceRecord> poll(Source source) throws InterruptedException {
-        throwIfFailed();
         bind();
         keptRows.ifPresent(KeptRows::beforePoll);
         try {
@@ -116,20 +115,26 @@ public final class TaskGate extends EventGate implements RejectionHistory {
             keptRows.ifPresent(rows -> rows.keepAtCommit(letter));
             return true;
         }
-        try {
-            keptRows.ifPresent(rows -> rows.keep(letter, complete));
-        } catch (ConnectException e) {
-            failure = e;
-            throw e;
-        }
+        keptRows.ifPresent(rows -> rows.keep(letter, complete));
         return true;
     }
 
     @Override
-    public void throwIfFailed() {
-        if (failure != null) {
-            throw failure;
+    public void recordEvent(OutboxEvent event) {
+        // Only a commit proves that Kafka has the event.
+        if (deferred && keptRows.isPresent()) {
+            keptRows.get().published(event);
         }
+    }
+
+    @Override
+    public boolean maySkip(ConnectRecord<?> record) {
+        return maySkip;
+    }
+
+    @Override
+    Optional<CurrentColumns> columns(ConnectRecord<?> record, TableName table) {
+        return catalog.flatMap(found -> found.read(table));
     }
 
     @Override
@@ -144,12 +149,7 @@ public final class TaskGate extends EventGate implements RejectionHistory {
 
     @Override
     public int countRedriven(List<Object> eventIds) {
-        try {
-            return journal.map(found -> retry.call("look up redriven events", () -> found.countListed(eventIds)))
-                    .orElse(0);
-        } catch (ConnectException e) {
-            failure = e;
-            throw e;
-        }
+        return journal.map(found -> retry.call("look up redriven events", () -> found.countListed(eventIds)))
+                .orElse(0);
     }
 }

@@ -19,11 +19,12 @@
  *   <li>A follower that no longer fits the settings is published as it was held, or becomes a dead letter. Other aggregates flow.
  *   <li>A dead letter that omits a column waits until its row is protected from retention. If the server refuses that, the safeguard
  *       is reported as off.
+ *   <li>The task releases a kept row only for its own slot, and only after Kafka has committed that event to its topic.
  * </ol>
  *
  * <h2>Threads</h2>
  *
- * <p>The task's thread polls, applies the router and commits Kafka transactions. It owns all state and both database connections, so
+ * <p>The task's thread polls, applies the router and commits Kafka transactions. It owns all state and all database connections, so
  * nothing is locked. With at-least-once, two volatile values cross threads: the slot confirmer reports the committed step through
  * {@code TaskGate.committed}, and Connect's offset committer reads the write count through {@code SteppedOffset}. Debezium calls
  * {@code StockTaskLink} on its coordinator thread, which shares only concurrent maps with the router.
@@ -32,3 +33,4 @@
 package io.outboxcdc.router.internal.hold;
 
 import org.jspecify.annotations.NullMarked;
+

@@ -71,7 +71,7 @@ public final class EventRules {
                     DeadLetterReason.COLUMN_UNDECODABLE,
                     undecodable.get(),
                     undecodable.get().isAbsent()
-                            ? "the event was held before the column changed"
+                            ? "the event was written before the column changed"
                             : "the column's type was dropped");
         }
         Object id = event.id();

@@ -1,0 +1,64 @@
+package io.outboxcdc.operations.redrive;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The other pipelines of the same outboxes. All share one journal, in which their dead letters for one row are indistinguishable, so
+ * resolving a letter without reinserting its row would give the event up for them too.
+ */
+record OtherPipelines(LetterSource source) {
+
+    private static final String KEEPING = """
+            SELECT slot_name FROM pg_replication_slots WHERE slot_name::text IN (
+                SELECT unnest(kept_for) FROM %s WHERE event_id IN (SELECT event_id FROM letter WHERE selected))""";
+
+    /** Their slots, without shard suffixes. A pipeline that lags has not written its letter yet, so every registered one counts. */
+    Set<String> slots() throws SQLException {
+        Set<String> slots = new TreeSet<>();
+        HeldLetters.of(source).holdingSlots().forEach(slot -> slots.add(base(slot)));
+        for (TableId outbox : source.tableIds()) {
+            registered(outbox).forEach(slot -> slots.add(base(slot)));
+            keeping(outbox).forEach(slot -> slots.add(base(slot)));
+        }
+        Optional<String> own = source.outbox().connector().flatMap(Pipeline::slot);
+        own.ifPresent(slot -> slots.remove(base(slot)));
+        return own.isEmpty() && slots.size() == 1 ? Set.of() : slots;
+    }
+
+    /** The slots that need a selected row, and for which retention would not wait after that row is reinserted. */
+    List<String> unregistered(TableId outbox) throws SQLException {
+        List<String> registered = registered(outbox);
+        Set<String> others = slots();
+        return keeping(outbox).stream()
+                .filter(slot -> others.contains(base(slot)) && !registered.contains(slot))
+                .toList();
+    }
+
+    private List<String> registered(TableId outbox) throws SQLException {
+        return read("SELECT slot_name FROM %s", Sql.related(outbox, "slot"), "registered_lsn");
+    }
+
+    private List<String> keeping(TableId outbox) throws SQLException {
+        return read(KEEPING, Sql.related(outbox, "kept_row"), "kept_for");
+    }
+
+    private List<String> read(String query, TableId table, String column) throws SQLException {
+        return Sql.exists(source.connection(), table, column)
+                        && Sql.isTrue(source.connection(), "SELECT has_table_privilege(?, 'SELECT')", table.sql())
+                ? Sql.texts(source.connection(), query.formatted(table.sql()))
+                : List.of();
+    }
+
+    private static String base(String slot) {
+        return Shard.of(slot).base();
+    }
+}
