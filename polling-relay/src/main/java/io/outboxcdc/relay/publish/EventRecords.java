@@ -8,6 +8,7 @@ import io.outboxcdc.router.OutboxRouter;
 import io.outboxcdc.router.internal.config.Choice;
 import io.outboxcdc.router.internal.config.Settings;
 import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.model.HeaderNames;
 import io.outboxcdc.router.internal.validate.SettingsReader;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -28,7 +29,7 @@ import java.util.Optional;
 public final class EventRecords {
 
     /** The header that the router gives to dead letters. */
-    static final String DEAD_LETTER_HEADER = "outbox.error.reason";
+    static final String DEAD_LETTER_HEADER = HeaderNames.ERROR_REASON;
 
     private final ChangeRecords changes;
     private final String deadLetterTopic;

@@ -4,6 +4,8 @@ import io.outboxcdc.relay.change.OutboxColumn;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.router.internal.json.JsonText;
 import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.model.HeaderNames;
+import io.outboxcdc.router.internal.route.DeadLetterRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +24,6 @@ final class OversizedRows {
 
     /** Values up to this size are fetched, so that the router decides about everything near its limit. */
     private static final long MIN_FETCH_LIMIT = 4L * 1024 * 1024;
-
-    /** Omitting a shorter value would not make the dead letter smaller. */
-    private static final int ALWAYS_KEPT_BYTES = 64;
 
     private final List<OutboxColumn> columns;
     private final String table;
@@ -62,15 +61,15 @@ final class OversizedRows {
         ProducerRecord<byte[], byte[]> letter = new ProducerRecord<>(
                 topic, null, now.toEpochMilli(), key == null ? null : bytes(key), bytes(JsonText.of(members)));
         letter.headers()
-                .add("id", bytes(row.id()))
-                .add(EventRecords.DEAD_LETTER_HEADER, bytes(reason))
-                .add("outbox.error.message", bytes(message))
-                .add("outbox.error.column", bytes(largest.getKey()));
+                .add(HeaderNames.ID, bytes(row.id()))
+                .add(HeaderNames.ERROR_REASON, bytes(reason))
+                .add(HeaderNames.ERROR_MESSAGE, bytes(message))
+                .add(HeaderNames.ERROR_COLUMN, bytes(largest.getKey()));
         return letter;
     }
 
     private Map<String, @Nullable Object> members(EventRow row) {
-        long bytesPerColumn = Math.max(ALWAYS_KEPT_BYTES, maxRecordBytes / 2 / columns.size());
+        long bytesPerColumn = Math.max(DeadLetterRecord.ALWAYS_KEPT_BYTES, maxRecordBytes / 2 / columns.size());
         Map<String, @Nullable Object> members = new LinkedHashMap<>();
         for (int i = 0; i < columns.size(); i++) {
             String name = columns.get(i).name();
@@ -79,7 +78,7 @@ final class OversizedRows {
             boolean fits = size <= bytesPerColumn && bytes(JsonText.of(value)).length <= bytesPerColumn;
             members.put(name, fits ? value : null);
             if (!fits) {
-                members.put(name + "_omitted_bytes", size);
+                members.put(name + DeadLetterRecord.OMITTED, size);
             }
         }
         return members;

@@ -20,7 +20,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The record that stands for a row which makes no legal event. It can always be sent: its topic and time are legal, and
+ * The dead letter for an invalid row. It can always be sent: its topic and time are legal, and
  * what would make it larger than {@code max.record.bytes} or its topic's limit is left out, the payload first.
  *
  * @param keySchema the key column's, null without a key
@@ -37,13 +37,14 @@ public record DeadLetterRecord(
         @Nullable Long timestamp,
         boolean complete) {
 
-    private static final String OMITTED = "_omitted_bytes";
+    /** Appended to the name of an omitted column, for the member that holds its size. */
+    public static final String OMITTED = "_omitted_bytes";
 
-    /** Key and id may take this share of the record. */
+    /** The key and the id may each take a quarter of the size limit. */
     private static final int SHARE = 4;
 
-    /** Leaving out a column takes about as many bytes as this to say so. */
-    private static final int NOT_WORTH_LEAVING_OUT = 64;
+    /** Omitting a shorter value would not make the dead letter smaller. */
+    public static final int ALWAYS_KEPT_BYTES = 64;
 
     private static final int LONGEST_ID_IN_MESSAGE = 64;
 
@@ -71,7 +72,7 @@ public record DeadLetterRecord(
     }
 
     private static long share(int maxBytes) {
-        return Math.max(maxBytes / SHARE, NOT_WORTH_LEAVING_OUT);
+        return Math.max(maxBytes / SHARE, ALWAYS_KEPT_BYTES);
     }
 
     /** One sentence on what is wrong with which row. Names no value but the id, which is cut when it is long. */
@@ -106,8 +107,8 @@ public record DeadLetterRecord(
     private static Map<String, String> members(OutboxEvent event, long maxBytes) {
         Map<String, String> members = new LinkedHashMap<>();
         for (Column column : event.table().all()) {
-            // Not even written out when it alone is too large: it may be huge.
-            if (RecordSize.of(column.of(event.row())) > Math.max(maxBytes, NOT_WORTH_LEAVING_OUT)) {
+            // A value that exceeds the limit by itself may be huge, so it is never serialized.
+            if (RecordSize.of(column.of(event.row())) > Math.max(maxBytes, ALWAYS_KEPT_BYTES)) {
                 leaveOut(members, event, column);
             } else {
                 members.put(column.name(), JsonText.of(column.of(event.row())));
@@ -124,7 +125,7 @@ public record DeadLetterRecord(
             if (RecordSize.of(render(members)) <= maxBytes) {
                 break;
             }
-            if (RecordSize.of(column.of(event.row())) > NOT_WORTH_LEAVING_OUT) {
+            if (RecordSize.of(column.of(event.row())) > ALWAYS_KEPT_BYTES) {
                 leaveOut(members, event, column);
             }
         }
