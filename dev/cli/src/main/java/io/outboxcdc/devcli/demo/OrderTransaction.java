@@ -1,6 +1,8 @@
 package io.outboxcdc.devcli.demo;
 
 import io.outboxcdc.client.ledger.Aggregate;
+import io.outboxcdc.client.outbox.Outbox;
+import io.outboxcdc.client.outbox.OutboxEvent;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -17,6 +19,8 @@ import java.util.UUID;
  * events. Locks are taken customer first, then order, so that writers do not deadlock.
  */
 public final class OrderTransaction {
+
+    private static final Outbox OUTBOX = Outbox.builder().ids(UUID::randomUUID).build();
 
     /** An appended event, which commits or rolls back with the transaction. */
     record Appended(UUID id, Aggregate aggregate, long version) {}
@@ -99,8 +103,13 @@ public final class OrderTransaction {
 
     private void append(Aggregate aggregate, ResultSet row, String eventType) throws SQLException {
         long version = row.getLong("version");
-        UUID event = Outbox.append(
-                connection, aggregate, eventType, Map.of(aggregate.type(), aggregate.id(), "version", version));
+        UUID event = OUTBOX.append(
+                connection,
+                OutboxEvent.of(aggregate.type(), aggregate.id())
+                        .withEventType(eventType)
+                        .withPayload(Map.of(aggregate.type(), aggregate.id(), "version", version))
+                        .withHeader("traceparent", TraceContext.newTraceparent())
+                        .withHeader("tenant", "demo"));
         appended.add(new Appended(event, aggregate, version));
     }
 }

@@ -11,7 +11,7 @@ final class TraceContext {
     /** A sampled traceparent with a trace of its own. */
     static String newTraceparent() {
         ThreadLocalRandom random = ThreadLocalRandom.current();
-        // Ids of zeros only are invalid; the lower bound of one keeps them away.
+        // An all-zero id is invalid, so the lower bound is 1.
         return String.format(
                 Locale.ROOT,
                 "00-%016x%016x-%016x-01",
