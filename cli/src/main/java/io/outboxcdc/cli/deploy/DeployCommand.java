@@ -1,10 +1,7 @@
 package io.outboxcdc.cli.deploy;
 
-import io.outboxcdc.admin.check.Checks;
-import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.admin.connect.Poll;
-import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectArgument;
@@ -14,8 +11,8 @@ import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.deploy.Deployment;
-import io.outboxcdc.operations.deploy.Deployment.Plan;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.operations.deploy.Rollout;
 import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,7 +24,6 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Brings a connector to a Connect cluster. */
@@ -116,24 +111,17 @@ public final class DeployCommand implements Callable<Integer> {
                     command, "several files have the same connector name. Give each a \"name\", and omit --connector.");
         }
         failover.validate(all.get(0).database());
+        Rollout rollout = new Rollout(
+                request -> new Deployment(connect.client(), connect.reader(request.name()), request),
+                (request, known) -> failover.findings(request.database(), Pipeline.of(request.settings()), known),
+                keepExisting,
+                dryRun,
+                new DeployReport(command.commandLine().getOut(), connect, moreFiles.isEmpty()));
         if (dryRun && !connect.isGiven()) {
-            all.forEach(request -> report(
-                    request,
-                    Deployment.checkOffline(request),
-                    "only the file was checked; pass --connect-url to check the worker too"));
-            return 0;
-        }
-        awaitServers(all.get(0).database());
-        if (all.size() > 1) {
-            for (DeploymentRequest request : all) {
-                Plan plan = deployment(request).plan();
-                if (!isKept(plan)) {
-                    refuse(request, problems(plan));
-                }
-            }
-        }
-        for (DeploymentRequest request : all) {
-            deploy(request, deployment(request));
+            all.forEach(rollout::checkOffline);
+        } else {
+            awaitServers(all.get(0).database());
+            rollout.run(all);
         }
         return 0;
     }
@@ -147,95 +135,6 @@ public final class DeployCommand implements Callable<Integer> {
                         : Optional.empty(),
                 kafka.areGiven() ? Optional.of(kafka.client()) : Optional.empty(),
                 accepted);
-    }
-
-    private Deployment deployment(DeploymentRequest request) {
-        return new Deployment(connect.client(), connect.reader(request.name()), request);
-    }
-
-    private boolean isKept(Plan plan) {
-        return keepExisting && plan.existing().isPresent() && !plan.mayBeHalfDeployed();
-    }
-
-    /** Shards are deployed one after the other, so a missing one is only a note. */
-    private static List<Finding> problems(Plan plan) {
-        return plan.problems().stream()
-                .map(found -> found.code().equals(Checks.SHARD_WITHOUT_CONNECTOR) ? found.accepted() : found)
-                .toList();
-    }
-
-    private void deploy(DeploymentRequest request, Deployment deployment) throws InterruptedException {
-        PrintWriter out = command.commandLine().getOut();
-        Plan plan = deployment.plan();
-        if (plan.complete()) {
-            out.println("connector " + request.name() + " at " + connect.url() + " "
-                    + plan.existing()
-                            .map(found -> "is " + found.state()
-                                    + (found.failedTasks().isEmpty() ? "" : ", and its task has FAILED"))
-                            .orElse("is new"));
-        }
-        List<Finding> problems = new ArrayList<>(problems(plan));
-        problems.addAll(request.applyAccepted(
-                failover.findings(request.database(), Pipeline.of(request.settings()), problems)));
-        // Every setting of a new connector is a change, and the list would bury a refusal or the other connectors.
-        if (plan.existing().isPresent()
-                || (moreFiles.isEmpty() && problems.stream().noneMatch(Finding::blocksDeployment))) {
-            plan.changes().forEach(change -> out.println("  " + change));
-        }
-        if (isKept(plan)) {
-            out.println("Connector " + request.name() + " is unchanged."
-                    + (plan.changes().isEmpty()
-                            ? ""
-                            : " The file differs, as shown; without --keep-existing it is deployed."));
-            return;
-        }
-        report(request, problems, skippedChecks(request));
-        boolean unchanged = plan.changes().isEmpty()
-                && plan.existing().map(deployment::isStreaming).orElse(false);
-        if (unchanged) {
-            out.println("No change: connector " + request.name() + " has these settings.");
-        }
-        if (dryRun) {
-            out.println("Nothing was done.");
-            return;
-        }
-        if (!unchanged) {
-            report(request, deployment.apply(plan), "");
-        }
-        List<Finding> unseen = deployment.awaitProgress(plan, line -> {
-            out.println(line);
-            out.flush();
-        });
-        if (unseen.stream().anyMatch(Finding::blocksDeployment)) {
-            throw new CommandFailure(unseen.get(0).toString());
-        }
-        report(request, unseen, "");
-        out.println("Connector " + request.name() + (unseen.isEmpty() ? " delivers." : " runs."));
-    }
-
-    private static String skippedChecks(DeploymentRequest request) {
-        List<String> missing = new ArrayList<>();
-        if (Pipeline.of(request.settings()).readsBinlog()) {
-            missing.add("the database's settings (CALL outbox_check_server())");
-        } else if (request.database().isEmpty()) {
-            missing.add("slot, publication and stored offset (--jdbc-url)");
-        }
-        if (request.kafka().isEmpty()) {
-            missing.add("existing topics (--bootstrap-servers)");
-        }
-        return missing.isEmpty() ? "" : "not checked: " + String.join(", ", missing);
-    }
-
-    private void report(DeploymentRequest request, List<Finding> problems, String limits) {
-        PrintWriter out = command.commandLine().getOut();
-        problems.stream()
-                .filter(problem -> !problem.blocksDeployment())
-                .forEach(problem -> out.println("  note  " + describe(request, problem)));
-        if (!limits.isEmpty()) {
-            out.println("  " + limits);
-        }
-        out.flush();
-        refuse(request, problems);
     }
 
     private List<ConnectorFile> read(Path file) {
@@ -261,21 +160,6 @@ public final class DeployCommand implements Callable<Integer> {
         if (!wait.isZero()) {
             Poll.until(connect.client()::isReady, wait);
             address.ifPresent(given -> given.awaitReady(wait, CommandFailure::new));
-        }
-    }
-
-    private static String describe(DeploymentRequest request, Finding finding) {
-        return CommandHints.ofConnector(request.name()).complete(finding.toString());
-    }
-
-    private static void refuse(DeploymentRequest request, List<Finding> problems) {
-        List<Finding> refusals =
-                problems.stream().filter(Finding::blocksDeployment).toList();
-        if (!refusals.isEmpty()) {
-            throw new CommandFailure("connector " + request.name() + " is not deployed:\n"
-                    + refusals.stream()
-                            .map(problem -> "  " + describe(request, problem))
-                            .collect(Collectors.joining("\n")));
         }
     }
 }

@@ -1,0 +1,81 @@
+package io.outboxcdc.cli.deploy;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.health.CommandHints;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.cli.arguments.ConnectArgument;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.operations.deploy.Deployment.Plan;
+import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.operations.deploy.Rollout;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Prints the progress of {@code deploy}. */
+record DeployReport(PrintWriter out, ConnectArgument connect, boolean singleFile) implements Rollout.Listener {
+
+    @Override
+    public void planned(DeploymentRequest request, Plan plan, boolean refused) {
+        if (plan.complete()) {
+            out.println("connector " + request.name() + " at " + connect.url() + " "
+                    + plan.existing()
+                            .map(found -> "is " + found.state()
+                                    + (found.failedTasks().isEmpty() ? "" : ", and its task has FAILED"))
+                            .orElse("is new"));
+        }
+        // Every setting of a new connector is a change, and the list would bury a refusal or the other connectors.
+        if (plan.existing().isPresent() || (singleFile && !refused)) {
+            plan.changes().forEach(change -> out.println("  " + change));
+        }
+    }
+
+    @Override
+    public void note(DeploymentRequest request, Finding finding) {
+        out.println("  note  " + describe(request, finding));
+    }
+
+    @Override
+    public void checked(DeploymentRequest request, boolean offline) {
+        String limits = offline
+                ? "only the file was checked; pass --connect-url to check the worker too"
+                : skippedChecks(request);
+        if (!limits.isEmpty()) {
+            out.println("  " + limits);
+        }
+        out.flush();
+    }
+
+    @Override
+    public void progress(String line) {
+        out.println(line);
+        out.flush();
+    }
+
+    @Override
+    public RuntimeException refusal(DeploymentRequest request, List<Finding> findings) {
+        return new CommandFailure("connector " + request.name() + " is not deployed:\n"
+                + findings.stream()
+                        .map(finding -> "  " + describe(request, finding))
+                        .collect(Collectors.joining("\n")));
+    }
+
+    private static String skippedChecks(DeploymentRequest request) {
+        List<String> missing = new ArrayList<>();
+        if (Pipeline.of(request.settings()).readsBinlog()) {
+            missing.add("the database's settings (CALL outbox_check_server())");
+        } else if (request.database().isEmpty()) {
+            missing.add("slot, publication and stored offset (--jdbc-url)");
+        }
+        if (request.kafka().isEmpty()) {
+            missing.add("existing topics (--bootstrap-servers)");
+        }
+        return missing.isEmpty() ? "" : "not checked: " + String.join(", ", missing);
+    }
+
+    private static String describe(DeploymentRequest request, Finding finding) {
+        return CommandHints.ofConnector(request.name()).complete(finding.toString());
+    }
+}

@@ -1,0 +1,119 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.check.Checks;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.deploy.Deployment.Plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Deploys one or more connectors, and decides for each whether it is refused, kept, left unchanged or applied.
+ *
+ * @param failoverChecks returns further findings, given those that are already known
+ */
+public record Rollout(
+        Function<DeploymentRequest, Deployment> deployments,
+        BiFunction<DeploymentRequest, List<Finding>, List<Finding>> failoverChecks,
+        boolean keepExisting,
+        boolean dryRun,
+        Listener listener) {
+
+    /** Presents the steps of a rollout. */
+    public interface Listener {
+        void planned(DeploymentRequest request, Plan plan, boolean refused);
+
+        /** Receives a finding that does not prevent the deployment. */
+        void note(DeploymentRequest request, Finding finding);
+
+        /** Called after the notes of the checks. {@code offline} means that no server was contacted. */
+        void checked(DeploymentRequest request, boolean offline);
+
+        void progress(String line);
+
+        /** Returns the exception that ends the rollout. */
+        RuntimeException refusal(DeploymentRequest request, List<Finding> findings);
+    }
+
+    public void checkOffline(DeploymentRequest request) {
+        conclude(request, Deployment.checkOffline(request), true);
+    }
+
+    /** Checks all connectors before it deploys the first. */
+    public void run(List<DeploymentRequest> requests) throws InterruptedException {
+        if (requests.size() > 1) {
+            for (DeploymentRequest request : requests) {
+                Plan plan = deployments.apply(request).plan();
+                if (!isKept(plan)) {
+                    refuseIfBlocked(request, findings(plan));
+                }
+            }
+        }
+        for (DeploymentRequest request : requests) {
+            deploy(request, deployments.apply(request));
+        }
+    }
+
+    private void deploy(DeploymentRequest request, Deployment deployment) throws InterruptedException {
+        Plan plan = deployment.plan();
+        List<Finding> findings = new ArrayList<>(findings(plan));
+        findings.addAll(request.applyAccepted(failoverChecks.apply(request, findings)));
+        listener.planned(request, plan, findings.stream().anyMatch(Finding::blocksDeployment));
+        if (isKept(plan)) {
+            listener.progress("Connector " + request.name() + " is unchanged."
+                    + (plan.changes().isEmpty()
+                            ? ""
+                            : " The file differs, as shown; without --keep-existing it is deployed."));
+            return;
+        }
+        conclude(request, findings, false);
+        boolean unchanged = plan.changes().isEmpty()
+                && plan.existing().map(deployment::isStreaming).orElse(false);
+        if (unchanged) {
+            listener.progress("No change: connector " + request.name() + " has these settings.");
+        }
+        if (dryRun) {
+            listener.progress("Nothing was done.");
+            return;
+        }
+        if (!unchanged) {
+            refuseIfBlocked(request, deployment.apply(plan));
+        }
+        List<Finding> unseen = deployment.awaitProgress(plan, listener::progress);
+        if (unseen.stream().anyMatch(Finding::blocksDeployment)) {
+            throw new OperationException(unseen.get(0).toString());
+        }
+        unseen.forEach(finding -> listener.note(request, finding));
+        listener.progress("Connector " + request.name() + (unseen.isEmpty() ? " delivers." : " runs."));
+    }
+
+    private boolean isKept(Plan plan) {
+        return keepExisting && plan.existing().isPresent() && !plan.mayBeHalfDeployed();
+    }
+
+    /** Shards are deployed one after the other, so a missing one is only a note. */
+    private static List<Finding> findings(Plan plan) {
+        return plan.problems().stream()
+                .map(found -> found.code().equals(Checks.SHARD_WITHOUT_CONNECTOR) ? found.accepted() : found)
+                .toList();
+    }
+
+    private void conclude(DeploymentRequest request, List<Finding> findings, boolean offline) {
+        findings.stream()
+                .filter(finding -> !finding.blocksDeployment())
+                .forEach(finding -> listener.note(request, finding));
+        listener.checked(request, offline);
+        refuseIfBlocked(request, findings);
+    }
+
+    private void refuseIfBlocked(DeploymentRequest request, List<Finding> findings) {
+        List<Finding> blocking =
+                findings.stream().filter(Finding::blocksDeployment).toList();
+        if (!blocking.isEmpty()) {
+            throw listener.refusal(request, blocking);
+        }
+    }
+}
