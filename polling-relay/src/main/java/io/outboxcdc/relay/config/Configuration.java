@@ -1,7 +1,7 @@
 package io.outboxcdc.relay.config;
 
 import io.outboxcdc.relay.database.Database;
-import io.outboxcdc.relay.publish.KafkaSettings;
+import io.outboxcdc.relay.publish.ClientSettings;
 import io.outboxcdc.router.internal.config.Choice;
 import io.outboxcdc.router.internal.config.Settings;
 import io.outboxcdc.router.internal.validate.SettingsReader;
@@ -22,7 +22,7 @@ public record Configuration(
         List<String> columns,
         String name,
         String sourceName,
-        KafkaSettings kafka,
+        ClientSettings kafka,
         Map<String, String> router,
         Topics topics,
         Batches batches,

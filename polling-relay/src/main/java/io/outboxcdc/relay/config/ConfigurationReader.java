@@ -1,7 +1,7 @@
 package io.outboxcdc.relay.config;
 
 import io.outboxcdc.relay.database.Database;
-import io.outboxcdc.relay.publish.KafkaSettings;
+import io.outboxcdc.relay.publish.ClientSettings;
 import io.outboxcdc.router.internal.config.Choice;
 import io.outboxcdc.router.internal.config.Settings;
 import io.outboxcdc.router.internal.validate.SettingsReader;
@@ -136,7 +136,7 @@ public final class ConfigurationReader {
             file.problem(RelayOption.KAFKA + CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG
                     + " is missing; set it to host:port, or export KAFKA_BOOTSTRAP_SERVERS");
         }
-        KafkaSettings.reserved().stream()
+        ClientSettings.reserved().stream()
                 .filter(kafka::containsKey)
                 .forEach(key -> file.problem(RelayOption.KAFKA + key + " is set by the relay; remove it"));
     }
@@ -152,7 +152,7 @@ public final class ConfigurationReader {
                         .stream().map(String.class::cast).toList(),
                 text(RelayOption.NAME),
                 text(RelayOption.SOURCE_NAME),
-                new KafkaSettings(file.under(RelayOption.KAFKA)),
+                new ClientSettings(file.under(RelayOption.KAFKA)),
                 router(),
                 new Configuration.Topics(
                         (Boolean) value(RelayOption.TOPICS_CREATE),

@@ -32,7 +32,7 @@ public final class Publication implements AutoCloseable {
      * @param position the existing topic whose committed offsets carry the notes
      * @throws KafkaException if Kafka is unavailable or denies access
      */
-    public Publication(KafkaSettings settings, String name, int shard, String position) {
+    public Publication(ClientSettings settings, String name, int shard, String position) {
         String id = name + "-relay-" + shard;
         this.position = new TopicPartition(position, 0);
         this.producer = new ShardProducer(

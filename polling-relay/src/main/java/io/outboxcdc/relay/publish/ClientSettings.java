@@ -16,7 +16,7 @@ import java.util.TreeSet;
  *
  * @param given the user's settings
  */
-public record KafkaSettings(Map<String, String> given) {
+public record ClientSettings(Map<String, String> given) {
 
     /** Other values could lose, duplicate, delay or reorder events. */
     private static final Map<String, String> FIXED = Map.of(
@@ -39,7 +39,7 @@ public record KafkaSettings(Map<String, String> given) {
             ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,
             "10000");
 
-    public KafkaSettings {
+    public ClientSettings {
         given = Map.copyOf(given);
     }
 
