@@ -33,7 +33,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
-/** Brings a connector to a Connect cluster. */
+/** Deploys connectors to a Connect cluster. */
 @Command(
         name = "deploy",
         description = {

@@ -55,7 +55,7 @@ public record CloudEvents(Optional<String> source, Optional<String> payloadType)
     record RowMembers(
             List<EventHeader> rest, Optional<String> dataSchema, Optional<String> dataContentType, int dropped) {}
 
-    /** Whether no header of a row, and no placed column, may have this name. */
+    /** Whether CloudEvents reserves this name, so that neither a row's header nor an additional column may use it. */
     public static boolean isReserved(String name) {
         return name.regionMatches(true, 0, PREFIX, 0, PREFIX.length()) || name.equalsIgnoreCase(CONTENT_TYPE);
     }
@@ -82,8 +82,8 @@ public record CloudEvents(Optional<String> source, Optional<String> payloadType)
     /**
      * The attributes of an event.
      *
-     * @param time        the record's
-     * @param valueSchema the value's; null for a tombstone
+     * @param time the record's timestamp
+     * @param valueSchema the value's schema; null for a tombstone
      */
     Result of(OutboxEvent event, RowMembers members, RecordTime time, @Nullable Schema valueSchema) {
         OutboxTable table = event.table();
@@ -151,7 +151,7 @@ public record CloudEvents(Optional<String> source, Optional<String> payloadType)
         return digits == null ? 0 : Long.parseUnsignedLong(digits);
     }
 
-    /** Said only where it is known: text may hold anything, and the converter decides on structured data. */
+    /** Empty unless the type is certain: a text column can hold anything, and the converter chooses the format of structured data. */
     private static Optional<String> contentType(Schema valueSchema) {
         if (Json.LOGICAL_NAME.equals(valueSchema.name())) {
             return Optional.of("application/json");
