@@ -47,7 +47,8 @@ public record PostgresUrl(List<String> servers, String database, Map<String, Str
         // Tools such as docker --env-file keep the quotes of NAME='value'.
         String given = text.strip().replaceFirst("^(['\"])(.*)\\1$", "$2");
         if (given.matches("(?is)(jdbc:)?(mysql|mariadb)[:+].*")) {
-            throw invalid("this needs PostgreSQL; for MySQL and MariaDB, see docs/how-to/use-mysql.md");
+            throw invalid(
+                    "not a valid PostgreSQL URL. This needs PostgreSQL; for MySQL and MariaDB, see docs/how-to/use-mysql.md");
         }
         String url = Libpq.toJdbcUrl(given, environment).orElse(given);
         Properties defaults = new Properties();

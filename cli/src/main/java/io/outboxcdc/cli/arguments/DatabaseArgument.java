@@ -41,8 +41,11 @@ public final class DatabaseArgument {
 
     /** Throws {@link ParameterException} if the URL is missing or invalid. */
     public DatabaseAddress address() {
-        return address(
-                command, setting().orElseThrow(() -> ConnectionSettings.missing(command, Endpoint.JDBC_URL, KEY)));
+        return address(command, setting().orElseThrow(() -> {
+            ParameterException missing = ConnectionSettings.missing(command, Endpoint.JDBC_URL, KEY);
+            return new ParameterException(
+                    missing.getCommandLine(), missing.getMessage() + " This command needs PostgreSQL.");
+        }));
     }
 
     /** For commands that accept the database only as a flag. */

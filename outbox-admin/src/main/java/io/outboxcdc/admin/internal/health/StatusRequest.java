@@ -55,6 +55,10 @@ public record StatusRequest(
         Optional<Pipeline> pipeline = ConnectorFacts.withShards(deployed, connector).stream()
                 .findFirst()
                 .map(found -> Pipeline.of(found.config()));
+        if (pipeline.filter(Pipeline::readsBinlog).isPresent()) {
+            throw new IllegalArgumentException(
+                    "This command needs PostgreSQL, but connector " + connector + " reads MySQL or MariaDB.");
+        }
         String name = slot.or(() -> pipeline.isPresent() ? pipeline.get().slot() : usualSlot(connector))
                 .orElseThrow(this::unidentified);
         boolean oneShard = Shard.of(connector).isPartial();
