@@ -43,6 +43,9 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
                 quarkus.http.host=127.0.0.1
                 quarkus.kubernetes-config.enabled=false
                 quarkus.log.console.json.enabled=false
+                # The offset store and the task log their settings, and a URL can contain a password.
+                quarkus.log.category."io.debezium.storage.jdbc.JdbcCommonConfig".level=WARN
+                debezium.source.custom.sanitize.pattern=.*(password|secret|ur[il]|jwt|seed)
 
                 debezium.format.key=clientprovided
                 debezium.format.key.class=io.outboxcdc.router.OutboxConverter

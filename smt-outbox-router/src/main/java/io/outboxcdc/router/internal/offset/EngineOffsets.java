@@ -30,7 +30,7 @@ public final class EngineOffsets {
 
     /** Empty in Kafka Connect. */
     public static Optional<EngineOffsets> of(SourceTaskContext context) {
-        return context.getClass().getName().startsWith("io.debezium.embedded.")
+        return context.getClass().getName().startsWith("io.debezium.")
                 ? Optional.of(new EngineOffsets(context.offsetStorageReader()))
                 : Optional.empty();
     }
