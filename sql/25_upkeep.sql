@@ -315,6 +315,26 @@ BEGIN
 END
 $lacks$;
 
+-- The last complete checkpoint of the slowest audit, after which rows must stay; NULLs without an audit. A monitor raises
+-- an alert while its audit is stalled. An audit that no monitor runs is ignored once it has delayed retention by a week.
+CREATE OR REPLACE FUNCTION public.outbox_audited(OUT before_xid bigint, OUT taken_at timestamptz, OUT reason text)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $audited$
+BEGIN
+    IF to_regclass('public.outbox_audit_mark') IS NULL THEN
+        RETURN;
+    END IF;
+    SELECT latest.before_xid, latest.taken_at, format('the audit has not compared all rows since %s; start or repair the monitor, '
+        'or skip them with: DELETE FROM public.outbox_audit_mark WHERE pipeline = %L', date_trunc('second', latest.taken_at), s.pipeline)
+    INTO before_xid, taken_at, reason
+    FROM public.outbox_audit_state s, LATERAL (
+        SELECT m.before_xid, m.taken_at FROM public.outbox_audit_mark m
+        WHERE m.pipeline = s.pipeline AND m.complete AND m.xmin = m.written_xid ORDER BY 1 DESC LIMIT 1) AS latest
+    WHERE s.pipeline IN (SELECT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') COLLATE "default" FROM public.outbox_slot)
+      AND s.checked_at > now() - interval '7 days' - (SELECT retention FROM public.outbox_upkeep)
+    ORDER BY 1 LIMIT 1;
+END
+$audited$;
+
 CREATE OR REPLACE FUNCTION public.outbox_slots_behind(wanted pg_lsn) RETURNS text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
     SELECT coalesce(
@@ -428,7 +448,8 @@ DECLARE
     not_kept text := format('NOT EXISTS (SELECT FROM (%s) AS kept WHERE kept.event_id = event.id::text OFFSET 0)',
         public.outbox_kept_query());
     batch tid[];
-    unconfirmed boolean;
+    audited record;
+    oldest_xid bigint;
 BEGIN
     deleted := 0;
     PERFORM public.outbox_upkeep_begins();
@@ -465,21 +486,25 @@ BEGIN
     UPDATE public.outbox_retention_mark SET confirmed_before = mark.confirmed_before,
         pending_before = mark.pending_before, pending_lsn = mark.pending_lsn;
 
+    SELECT * INTO audited FROM public.outbox_audited();
+
     -- A very negative age means wraparound: the row is over two billion transactions old, and can be deleted. A slightly
     -- negative age means that the row is newer than this transaction, and may not be delivered yet.
     EXECUTE format('SELECT ARRAY(SELECT ctid FROM public.outbox AS event
         WHERE created_at < $1 AND (age(xmin) < -1000000000 OR $2 - age(xmin) < $3) AND %s
         ORDER BY created_at LIMIT $4 FOR UPDATE SKIP LOCKED)', not_kept)
-    INTO batch USING now() - settings.retention, my_xid, mark.confirmed_before, settings.batch_rows;
+    INTO batch USING now() - settings.retention, my_xid,
+        CASE WHEN audited.before_xid < mark.confirmed_before THEN audited.before_xid ELSE mark.confirmed_before END, settings.batch_rows;
     PERFORM public.outbox_note_large_rows('public.outbox', batch);
     EXECUTE 'DELETE FROM public.outbox AS event WHERE ctid = ANY ($1) AND ' || not_kept USING batch;
     GET DIAGNOSTICS deleted = ROW_COUNT;
     IF deleted = 0 AND EXISTS (SELECT FROM public.outbox WHERE created_at < now() - settings.retention) THEN
-        EXECUTE format('SELECT true FROM public.outbox AS event WHERE created_at < $1 AND %s ORDER BY created_at LIMIT 1', not_kept)
-        INTO unconfirmed USING now() - settings.retention;
-        kept_because := CASE WHEN unconfirmed AND batch = '{}'
-            THEN coalesce(public.outbox_slots_behind(mark.pending_lsn), 'the expired rows were written after the last slot check')
-            ELSE public.outbox_kept_reason() END;
+        EXECUTE format('SELECT $2 - age(xmin) FROM public.outbox AS event WHERE created_at < $1 AND %s ORDER BY created_at LIMIT 1', not_kept)
+        INTO oldest_xid USING now() - settings.retention, my_xid;
+        kept_because := CASE
+            WHEN oldest_xid IS NULL OR batch <> '{}' THEN public.outbox_kept_reason()
+            WHEN oldest_xid >= audited.before_xid AND oldest_xid < mark.confirmed_before THEN audited.reason
+            ELSE coalesce(public.outbox_slots_behind(mark.pending_lsn), 'the expired rows were written after the last slot check') END;
     END IF;
 END
 $delete$;
@@ -488,7 +513,7 @@ CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_
     'public.outbox_large_row', 'public.outbox_letter_scan'], ARRAY['public.outbox_keep_rows(text[])', 'public.outbox_letter_limit(int)',
     'public.outbox_release_rows(text[], text)',
     'public.outbox_kept_query()', 'public.outbox_kept_reason()', 'public.outbox_note_large_rows(regclass, tid[])',
-    'public.outbox_look_at_columns()', 'public.outbox_altered_rows()', 'public.outbox_lacks_events(name)',
+    'public.outbox_look_at_columns()', 'public.outbox_altered_rows()', 'public.outbox_lacks_events(name)', 'public.outbox_audited()',
     'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
     'public.outbox_slots_behind(pg_lsn)', 'public.outbox_delete_old()', 'public.outbox_keep_events(name, pg_lsn, pg_lsn)']);
 
@@ -498,7 +523,7 @@ GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO out
 REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]), public.outbox_kept_query(), public.outbox_kept_reason(),
     public.outbox_note_large_rows(regclass, tid[]) FROM PUBLIC;
 REVOKE ALL ON FUNCTION public.outbox_letter_limit(int), public.outbox_look_at_columns(), public.outbox_altered_rows() FROM PUBLIC;
-REVOKE ALL ON FUNCTION public.outbox_lacks_events(name) FROM PUBLIC;
+REVOKE ALL ON FUNCTION public.outbox_lacks_events(name), public.outbox_audited() FROM PUBLIC;
 REVOKE ALL ON FUNCTION public.outbox_release_rows(text[], text) FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION public.outbox_letter_limit(int), public.outbox_release_rows(text[], text) TO outbox_cdc;
 GRANT SELECT ON public.outbox_kept_row TO outbox_cdc;

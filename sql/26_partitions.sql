@@ -116,7 +116,7 @@ BEGIN
     END IF;
     LOOP
         SELECT p.partition_name, to_regclass(format('public.%I', p.partition_name)) AS oid, i.inhdetachpending AS pending,
-            p.kept_because INTO oldest
+            p.kept_because, p.range_to INTO oldest
         FROM public.outbox_partition p
         LEFT JOIN pg_inherits i ON i.inhparent = 'public.outbox'::regclass
             AND i.inhrelid = to_regclass(format('public.%I', p.partition_name))
@@ -130,7 +130,9 @@ BEGIN
         UPDATE public.outbox_partition p SET dropped_at = now(), dropped_after = 'it was gone: dropped by hand'
         WHERE p.partition_name = oldest.partition_name;
     END LOOP;
-    problem := public.outbox_slots_behind(NULL);
+    -- The audit reads only attached partitions. Comparing times instead of transaction ids avoids a scan.
+    problem := coalesce(public.outbox_slots_behind(NULL),
+        (SELECT reason FROM public.outbox_audited() WHERE taken_at < oldest.range_to AND NOT oldest.pending));
     IF problem IS NOT NULL THEN
         PERFORM public.outbox_note_kept(oldest.partition_name, 'not sealed: ' || problem);
         RETURN;

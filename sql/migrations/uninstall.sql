@@ -25,14 +25,14 @@ DECLARE
         'outbox_waiting', 'outbox_held', 'outbox_hold_schema', 'outbox_hold_reader', 'outbox_hold_decision',
         'outbox_shard', (parse_ident('public.outbox_relay'))[2],
         'outbox_audit_state', 'outbox_audit_mark', 'outbox_audit_event',
-        'outbox_dead_letter', 'outbox_origin'];
+        'outbox_dead_letter', 'outbox_origin', 'outbox_server_offset'];
     routines constant text[] := ARRAY[
         'public.outbox_adopt', 'public.outbox_refuse', 'public.outbox_event_is_legal', 'public.outbox_lock',
         'public.outbox_read_settings', 'public.outbox_installed_settings', 'public.outbox_record_script',
         'public.outbox_upkeep_begins', 'public.outbox_try_read', 'public.outbox_look_at_slots', 'public.outbox_keep_events',
         'public.outbox_keep_rows', 'public.outbox_letter_limit', 'public.outbox_kept_query', 'public.outbox_kept_reason',
         'public.outbox_release_rows', 'public.outbox_note_large_rows', 'public.outbox_slots_behind', 'public.outbox_look_at_columns',
-        'public.outbox_altered_rows', 'public.outbox_delete_old', 'public.outbox_lacks_events',
+        'public.outbox_altered_rows', 'public.outbox_delete_old', 'public.outbox_lacks_events', 'public.outbox_audited',
         'public.outbox_make_partitions', 'public.outbox_close_partition', 'public.outbox_detach_partition',
         'public.outbox_reduce_partition', 'public.outbox_drop_partitions', 'public.outbox_note_kept', 'public.outbox_maintain',
         'public.outbox_guard_publication', 'public.outbox_emit', 'public.outbox_shard_of', 'public.outbox_wake_relays'];
