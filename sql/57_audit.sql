@@ -2,8 +2,8 @@
 -- PostgreSQL 14 to 18. May be applied again at any time. Needs only scripts 10 and 15, so it also suits your own outbox table.
 --
 --   outbox_audit_state  one row per audited pipeline
---   outbox_audit_mark   checkpoints; deleting all of a pipeline restarts its audit from the present
---   outbox_audit_event  events that are missing from Kafka, or duplicated there
+--   outbox_audit_mark   checkpoints; deleting all of a pipeline restarts its audit from the present, and releases retention
+--   outbox_audit_event  events that are missing from Kafka, duplicated there, or were held when their window was compared
 --
 -- A pipeline is named after its slot, without a shard's suffix. The outbox itself is not changed.
 --
@@ -24,6 +24,7 @@ BEGIN
         obstacle   text        NOT NULL DEFAULT '', -- why the last round stored no checkpoint
         routing    uuid,                            -- a digest of the connector's transforms and filters
         routed_xid bigint      DEFAULT 0,           -- they apply from this transaction; NULL just after a change
+        tasks      jsonb       NOT NULL DEFAULT '{}', -- by slot: the digest with which OutboxConnector last started
         doubt      text        NOT NULL DEFAULT '', -- why events last could not be verified
         doubted_at timestamptz
     );
@@ -33,8 +34,10 @@ BEGIN
         before_xid  bigint,               -- rows of earlier transactions, back to the first checkpoint, were compared
         taken_at    timestamptz NOT NULL, -- when that transaction id was assigned
         complete    boolean     NOT NULL, -- false: backdated rows since the last complete checkpoint were not read
-        verified    bigint      NOT NULL, -- both counts are totals since the first checkpoint
+        verified    bigint      NOT NULL, -- the counts are totals since the first checkpoint
         unverified  bigint      NOT NULL,
+        missing     bigint      NOT NULL, -- missing or held when they were compared
+        stored_at   timestamptz NOT NULL DEFAULT clock_timestamp(),
         starts      jsonb       NOT NULL, -- the records of later transactions are after these offsets
         ends        jsonb       NOT NULL, -- the verified records are before these offsets
         -- Differs from xmin after a logical restore, which renumbers all transactions.
@@ -45,8 +48,9 @@ BEGIN
     CREATE TABLE public.outbox_audit_event (
         pipeline text,
         event_id text,
-        state    text        NOT NULL CHECK (state IN ('missing', 'accepted', 'duplicated')),
+        state    text        NOT NULL CHECK (state IN ('missing', 'accepted', 'duplicated', 'held')),
         found_at timestamptz NOT NULL DEFAULT now(),
+        released_xid bigint, -- a held event that no longer waits is compared in the window that has this transaction id
         PRIMARY KEY (pipeline, event_id)
     );
     CREATE INDEX ON public.outbox_audit_event (pipeline, state, found_at);
@@ -62,6 +66,8 @@ CALL public.outbox_adopt(ARRAY['public.outbox_audit_state', 'public.outbox_audit
 
 GRANT SELECT, INSERT, UPDATE ON public.outbox_audit_state TO outbox_monitor;
 GRANT SELECT, INSERT, DELETE ON public.outbox_audit_mark, public.outbox_audit_event TO outbox_monitor;
+GRANT UPDATE ON public.outbox_audit_event TO outbox_monitor;
+GRANT SELECT (pipeline, routed_xid, tasks), UPDATE (routed_xid, tasks) ON public.outbox_audit_state TO outbox_cdc;
 
 -- Record the version last, so that an interrupted script does not count as applied.
 DO $$ BEGIN

@@ -1239,6 +1239,25 @@ tests:
             exp_annotations:
               summary: "Events were duplicated despite exactly-once delivery (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxeventsduplicated
+  - name: OutboxAuditStalled fires, but not while a backlog is compared
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_audit_stalled{database="shop", slot="outbox"}'
+        values: '1x120'
+    alert_rule_test:
+      - eval_time: 50m
+        alertname: OutboxAuditStalled
+        exp_alerts: []
+      - eval_time: 60m
+        alertname: OutboxAuditStalled
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              database: shop
+              slot: outbox
+            exp_annotations:
+              summary: "The delivery audit has stalled (database shop, slot outbox)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxauditstalled
   - name: OutboxEventsOwed fires
     interval: 1m
     input_series:

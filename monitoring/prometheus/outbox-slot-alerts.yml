@@ -389,6 +389,15 @@ groups:
         annotations:
           summary: Events were duplicated despite exactly-once delivery (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxeventsduplicated
+      - alert: OutboxAuditStalled
+        expr: '(outbox_slot_audit_stalled == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxAuditStalled", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        for: 3600s
+        keep_firing_for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: The delivery audit has stalled (database {{ $labels.database }}, slot {{ $labels.slot }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxauditstalled
       - alert: OutboxEventsOwed
         expr: '(outbox_slot_owes_events == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxEventsOwed", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         for: 300s

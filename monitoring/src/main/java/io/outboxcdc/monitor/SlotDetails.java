@@ -98,6 +98,10 @@ final class SlotDetails {
             audit.filter(found -> found.missing().count() > 0)
                     .map(found -> AuditStage.missing(found, slot.expected()))
                     .ifPresent(sentences::add);
+        } else if (rule == AlertRule.AUDIT_STALLED) {
+            audit.map(AuditFacts::obstacle)
+                    .filter(cause -> !cause.isEmpty())
+                    .ifPresent(cause -> sentences.add("Retention keeps unaudited rows. Cause: " + cause + "."));
         } else if (rule == AlertRule.EVENTS_DUPLICATED) {
             audit.filter(found -> found.duplicated().count() > 0)
                     .map(AuditStage::duplicated)

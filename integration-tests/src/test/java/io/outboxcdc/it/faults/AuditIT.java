@@ -2,6 +2,8 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.OutboxTable;
 import io.outboxcdc.it.SharedPipeline;
+import io.outboxcdc.stack.ConnectorStart;
+import io.outboxcdc.stack.DeliverySign;
 import io.outboxcdc.stack.LocalStack;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -131,6 +133,46 @@ class AuditIT {
         }
     }
 
+    @Test
+    @Tag("full")
+    void aFilterThatTheMonitorNeverSawIsNoLossButARestartExcusesNothing() throws Exception {
+        try (SharedPipeline shared = SharedPipeline.start();
+                AuditedPipeline audited = new AuditedPipeline(shared.stack(), folder)) {
+            audited.stopMonitor();
+            redeploy(
+                    shared.stack(),
+                    Map.of(
+                            "transforms", "outbox,drop",
+                            "transforms.drop.type", "org.apache.kafka.connect.transforms.Filter",
+                            "transforms.drop.predicate", "internal",
+                            "predicates", "internal",
+                            "predicates.internal.type",
+                                    "org.apache.kafka.connect.transforms.predicates.TopicNameMatches",
+                            "predicates.internal.pattern", "outbox.event.internal"));
+            audited.execute(events("internal", 3));
+            audited.incident.deliver(1);
+            redeploy(shared.stack(), Map.of());
+            audited.startMonitor();
+            audited.assertNoAlarm();
+            assertThat(audited.incident.query("SELECT max(unverified) FROM outbox_audit_mark"))
+                    .isEqualTo("3");
+
+            audited.stopMonitor();
+            audited.withPublication("SET (publish = 'update')", events("order", 2), "SET (publish = 'insert')");
+            audited.incident.deliver(1);
+            redeploy(shared.stack(), Map.of("poll.interval.ms", "77"));
+            audited.startMonitor();
+            audited.awaitAudited();
+            assertThat(audited.incident.query("SELECT count(*) FROM outbox_audit_event WHERE state = 'missing'"))
+                    .isEqualTo("2");
+        }
+    }
+
+    private static void redeploy(LocalStack stack, Map<String, String> overrides) {
+        new ConnectorStart(stack.connect(), "outbox", DeliverySign.inSlot(stack.postgres(), "outbox"))
+                .by(() -> stack.connect().put("outbox", Profile.EXACTLY_ONCE.configuration(overrides)), SOON);
+    }
+
     private static void longTransactionAndBacklog(LocalStack stack, AuditedPipeline audited) throws Exception {
         try (Connection writer = stack.postgres().connect()) {
             writer.setAutoCommit(false);
@@ -152,7 +194,7 @@ class AuditIT {
         String letter = audited.incident.query(INSERT + "VALUES ('order', 'o1', '{}', '[]') RETURNING id");
         audited.execute(events("order", 3));
         audited.assertNoAlarm();
-        assertThat(audited.incident.query("SELECT max(unverified) FROM outbox_audit_mark"))
+        assertThat(audited.incident.query("SELECT count(*) FROM outbox_audit_event WHERE state = 'held'"))
                 .isEqualTo("3");
         audited.run(0, "deadletters discard " + letter + " --yes");
         audited.run(0, "replay --aggregate-type order --aggregate-id slow --yes");

@@ -47,7 +47,8 @@ final class AuditedPipeline implements AutoCloseable {
         execute("CREATE TABLE alarms (finding text); GRANT INSERT ON alarms TO outbox_monitor");
         execute(
                 "CREATE FUNCTION note_alarm() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO public.alarms VALUES (NEW::text); RETURN NEW; END'");
-        execute("CREATE TRIGGER note AFTER INSERT ON outbox_audit_event FOR EACH ROW EXECUTE FUNCTION note_alarm()");
+        execute(
+                "CREATE TRIGGER note AFTER INSERT OR UPDATE ON outbox_audit_event FOR EACH ROW WHEN (NEW.state <> 'held') EXECUTE FUNCTION note_alarm()");
         startMonitor();
         awaitAudited();
     }

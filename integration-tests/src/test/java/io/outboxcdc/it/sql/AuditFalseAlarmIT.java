@@ -124,4 +124,24 @@ class AuditFalseAlarmIT extends AuditedDatabase {
         assertThatThrownBy(this::start).hasMessageContaining("outbox_audit_state");
         assertThat(database.query("SELECT pipeline FROM outbox_audit_state")).isEmpty();
     }
+
+    @Test
+    void aCustomTransformMayDropEventsUnlessItIsDeclaredNeutral() throws Exception {
+        connector.putAll(Map.of("transforms", "outbox,sample", "transforms.sample.type", "com.example.Sample"));
+        kafka.topic("outbox.dead-letter");
+        start();
+        for (String chain : List.of("outbox,sample", "sample,outbox")) {
+            connector.put("transforms", chain);
+            settle();
+            deliver(1);
+            write("order", 1);
+            assertThat(missing()).isEmpty();
+            assertThat(stage().detail()).contains("transforms.sample.outbox.neutral");
+        }
+
+        connector.put("transforms.sample.outbox.neutral", "true");
+        settle();
+        List<String> lost = write("order", 1);
+        assertThat(missing()).isEqualTo(lost);
+    }
 }

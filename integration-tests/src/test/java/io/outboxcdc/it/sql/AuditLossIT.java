@@ -158,4 +158,48 @@ class AuditLossIT extends AuditedDatabase {
         kafka.publish(ORDERS, List.of("2"));
         assertThat(missing()).isEmpty();
     }
+
+    @Test
+    void heldEventsAreComparedAfterTheirRelease() throws Exception {
+        start(SqlScripts.bundled(), 0);
+        List<String> held = write("order", 3);
+        database.run(
+                "INSERT INTO outbox_held (slot_name, hold_key, aggregate_type, aggregate_id, place, event_id, source_lsn, added_step)"
+                        + " SELECT 'outbox', id, 'order', aggregate_id, 1, id, '0', 1 FROM outbox");
+        assertThat(missing()).isEmpty();
+        kafka.publish(ORDERS, held.subList(0, 2));
+        assertThat(missing()).isEmpty();
+
+        database.run("DELETE FROM outbox_held");
+        assertThat(missing()).containsExactly(held.get(2));
+        assertThat(facts().progress().orElseThrow().verified()).isEqualTo(2);
+
+        kafka.topic(ORDERS).truncate(1);
+        assertThat(missing()).hasSameElementsAs(held.subList(1, 3));
+    }
+
+    @Test
+    void aLossIsNotExcusedByAnOptionThatOnlyShapesRecords() throws Exception {
+        start();
+        List<String> lost = write("order", 1);
+        connector.put("transforms.outbox.max.record.bytes", "500000");
+
+        assertThat(missing()).isEqualTo(lost);
+    }
+
+    @Test
+    void rowSecurityBlocksTheAuditUntilAPolicyShowsAllRows() throws Exception {
+        start();
+        List<String> lost = write("order", 1);
+        for (String table : List.of("outbox", "outbox_audit_event", "outbox_audit_mark")) {
+            database.run("ALTER TABLE " + table + " ENABLE ROW LEVEL SECURITY");
+            assertThatThrownBy(this::round).hasMessageContaining("public." + table);
+            assertThat(stage().health()).isEqualTo(Health.NOT_MONITORED);
+            assertThat(stage().detail()).contains("CREATE POLICY");
+
+            database.run("CREATE POLICY open ON " + table + " TO outbox_monitor USING (true)");
+        }
+
+        assertThat(missing()).isEqualTo(lost);
+    }
 }

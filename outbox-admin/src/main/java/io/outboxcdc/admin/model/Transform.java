@@ -17,7 +17,7 @@ record Transform(String alias, ConnectorSettings connector) {
         HEARTBEAT
     }
 
-    /** Transforms of Kafka and Debezium that neither rename nor drop inserts. A router passes on what is not its own. */
+    /** Transforms of Kafka and Debezium that neither rename nor drop inserts. A router passes on what is not its own. Users declare others with {@code outbox.neutral}. */
     private static final Set<String> NEUTRAL = Set.of(
             "Cast",
             "ExtractField",
@@ -118,7 +118,7 @@ record Transform(String alias, ConnectorSettings connector) {
 
     private Destination transform(String topic, Input input) {
         String type = options().plugin("type").replaceFirst("\\$(Key|Value)$", "");
-        if (NEUTRAL.contains(type)) {
+        if (NEUTRAL.contains(type) || options().flag("outbox.neutral", false)) {
             return Destination.of(topic);
         }
         return switch (type) {

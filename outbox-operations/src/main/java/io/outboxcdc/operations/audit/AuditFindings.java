@@ -6,7 +6,6 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.read.HoldTables;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.topic.EventId;
 import io.outboxcdc.operations.topic.HeaderText;
@@ -16,16 +15,24 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
-/** The missing and duplicated events. They are kept in the database, because a deleted topic can leave millions. */
+/** The missing, duplicated and held events. They are kept in the database, because a deleted topic can leave millions. */
 record AuditFindings(AuditStore store, List<TableId> outboxes) {
 
     private static final int BATCH = 5_000;
 
     /** Longer ids could exceed the size of an index entry. */
     private static final int MAX_ID_LENGTH = 500;
+
+    /** A missing event stays so until it is cleared, and an accepted one for good. */
+    private static final String ADD = """
+            INSERT INTO %s AS event (pipeline, state, event_id) SELECT DISTINCT ?::text, ?::text, unnest(?::text[])
+            ON CONFLICT (pipeline, event_id) DO UPDATE SET state = excluded.state, found_at = now(), released_xid = NULL
+            WHERE event.state = 'held' OR event.state = 'duplicated' AND excluded.state <> 'duplicated'""";
 
     boolean hasMissing() throws SQLException {
         return Sql.isTrue(
@@ -41,38 +48,45 @@ record AuditFindings(AuditStore store, List<TableId> outboxes) {
                 .filter(id -> id.indexOf(0) < 0)
                 .map(AuditFindings::stored)
                 .toList();
-        store.write(() -> delete("missing", ids));
+        store.write(() -> deleteMissing(ids));
     }
 
     /** Call it within {@link AuditStore#write}. */
-    void add(WindowComparison comparison, boolean withDuplicates) {
-        List<String> missing = new ArrayList<>();
-        List<String> duplicated = new ArrayList<>();
+    void add(WindowComparison comparison, boolean withDuplicates, boolean withHeld) {
+        Map<String, List<String>> byState = new HashMap<>();
         comparison.report((finding, id, place) -> {
-            if (finding.kind() == Kind.LOST) {
-                missing.add(stored(id));
-            } else if (finding.kind() == Kind.DUPLICATED && withDuplicates) {
-                duplicated.add(stored(id));
-            }
-            if (missing.size() + duplicated.size() >= BATCH) {
-                flush("missing", missing);
-                flush("duplicated", duplicated);
+            String state = switch (finding.kind()) {
+                case LOST -> "missing";
+                case DUPLICATED -> withDuplicates ? "duplicated" : "";
+                case ON_THE_WAY -> withHeld ? "held" : "";
+                default -> "";
+            };
+            if (!state.isEmpty()) {
+                List<String> ids = byState.computeIfAbsent(state, first -> new ArrayList<>());
+                ids.add(stored(id));
+                if (ids.size() >= BATCH) {
+                    flush(state, ids);
+                }
             }
         });
-        flush("missing", missing);
-        flush("duplicated", duplicated);
+        byState.forEach(this::flush);
     }
 
-    /** Removes old duplicates, and the events that are now held or discarded. Call it within {@link AuditStore#write}. */
+    /** Removes old entries, and clears the missing events that are now held or discarded. Call it within {@link AuditStore#write}. */
     void prune() throws SQLException {
         deleteWhere("state = 'duplicated' AND found_at < now() - interval '7 days'");
+        deleteWhere("state = 'held' AND released_xid IS NOT NULL AND found_at < now() - interval '30 days'");
         if (!hasMissing()) {
             return;
         }
         HoldTables holds = HoldTables.of(store.connection(), outboxes::contains, false);
         if (!holds.isEmpty()) {
-            deleteWhere("state = 'missing' AND event_id IN (SELECT event_id FROM "
-                    + holds.waiting(List.of(store.pipeline())) + " AS waiting WHERE reason IS NULL)");
+            Sql.execute(
+                    store.connection(),
+                    "UPDATE " + store.table("event")
+                            + " SET state = 'held' WHERE pipeline = ? AND state = 'missing' AND event_id IN (SELECT event_id FROM "
+                            + holds.waiting(List.of(store.pipeline())) + " AS waiting WHERE reason IS NULL)",
+                    store.pipeline());
         }
         for (TableId outbox : outboxes) {
             DeadLetterJournal journal = DeadLetterJournal.of(store.connection(), outbox);
@@ -105,13 +119,9 @@ record AuditFindings(AuditStore store, List<TableId> outboxes) {
 
     private void flush(String state, List<String> ids) {
         try {
-            if (state.equals("missing")) {
-                delete("duplicated", ids);
-            }
             Sql.execute(
                     store.connection(),
-                    "INSERT INTO " + store.table("event")
-                            + " (pipeline, state, event_id) SELECT ?, ?, unnest(?::text[]) ON CONFLICT DO NOTHING",
+                    ADD.formatted(store.table("event")),
                     store.pipeline(),
                     state,
                     ids.toArray(String[]::new));
@@ -121,13 +131,12 @@ record AuditFindings(AuditStore store, List<TableId> outboxes) {
         }
     }
 
-    private long delete(String state, List<String> ids) throws SQLException {
+    private long deleteMissing(List<String> ids) throws SQLException {
         return Sql.execute(
                 store.connection(),
                 "DELETE FROM " + store.table("event")
-                        + " WHERE pipeline = ? AND state = ? AND event_id = ANY (?::text[])",
+                        + " WHERE pipeline = ? AND state = 'missing' AND event_id = ANY (?::text[])",
                 store.pipeline(),
-                state,
                 ids.toArray(String[]::new));
     }
 

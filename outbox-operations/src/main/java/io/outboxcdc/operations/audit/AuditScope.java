@@ -9,22 +9,17 @@ import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.sql.internal.task.RoutingDigest;
 
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
-import java.util.regex.Pattern;
 
 /** A connector's tables, and whether they can be audited. */
 record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
-
-    private static final Pattern ROUTING = Pattern.compile(
-            "(transforms|predicates)(\\..*)?|.*clude\\.list|skipped\\.operations|header\\.converter.*|exactly\\.once\\.support");
 
     private static final String BYTES = """
             SELECT coalesce(sum(pg_relation_size(relid)), pg_relation_size(?::regclass)) FROM pg_partition_tree(?::regclass)""";
@@ -77,14 +72,17 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
             if (new CatalogReader(connection).isOfRelay(table.id())) {
                 throw new OperationException(AuditFacts.RELAYED);
             }
+            Optional<String> hidden = AuditReading.hiddenRows(connection, table.id(), "|" + AuditReading.TABLES);
+            if (hidden.isPresent()) {
+                throw new OperationException(hidden.get());
+            }
         }
     }
 
     /** A digest of what decides whether, where and how often a row is published. */
     UUID routing() {
-        Map<String, String> settings = new TreeMap<>(pipeline.settings().raw());
-        settings.keySet().removeIf(ROUTING.asMatchPredicate().negate());
-        return UUID.nameUUIDFromBytes((settings + " " + ids()).getBytes(StandardCharsets.UTF_8));
+        return UUID.nameUUIDFromBytes(
+                (RoutingDigest.of(pipeline.settings().raw()) + " " + ids()).getBytes(StandardCharsets.UTF_8));
     }
 
     long bytes(Connection connection) throws SQLException {

@@ -77,14 +77,15 @@ record AuditStore(Connection connection, TableId outbox, String pipeline) {
     List<Checkpoint> history() throws SQLException {
         return Sql.list(
                 connection,
-                "SELECT before_xid, taken_at, complete, verified, unverified FROM " + table("mark")
+                "SELECT before_xid, taken_at, complete, verified, unverified, missing FROM " + table("mark")
                         + " WHERE pipeline = ? AND xmin = written_xid ORDER BY 1",
                 row -> new Checkpoint(
                         row.getLong(1),
                         row.getObject(2, OffsetDateTime.class).toInstant(),
                         row.getBoolean(3),
                         row.getLong(4),
-                        row.getLong(5)),
+                        row.getLong(5),
+                        row.getLong(6)),
                 pipeline);
     }
 
@@ -108,7 +109,7 @@ record AuditStore(Connection connection, TableId outbox, String pipeline) {
                                 + " SET routed_xid = 0, doubt = '', doubted_at = NULL WHERE pipeline = ?",
                         pipeline);
                 Mark mark = Mark.take(connection);
-                add(new Checkpoint(mark.xid(), mark.time(), true, 0, 0), positions, positions, "");
+                add(new Checkpoint(mark.xid(), mark.time(), true, 0, 0, 0), positions, positions, "");
             }
             return first;
         });
@@ -119,13 +120,14 @@ record AuditStore(Connection connection, TableId outbox, String pipeline) {
         Sql.execute(
                 connection,
                 "INSERT INTO " + table("mark")
-                        + " (pipeline, before_xid, taken_at, complete, verified, unverified, starts, ends) VALUES (?, ?, ?, ?, ?, ?, ?::jsonb, ?::jsonb)",
+                        + " (pipeline, before_xid, taken_at, complete, verified, unverified, missing, starts, ends) VALUES (?, ?, ?, ?, ?, ?, ?, ?::jsonb, ?::jsonb)",
                 pipeline,
                 checkpoint.xid(),
                 checkpoint.time().atOffset(ZoneOffset.UTC),
                 checkpoint.complete(),
                 checkpoint.verified(),
                 checkpoint.unverified(),
+                checkpoint.missing(),
                 starts.json(),
                 ends.json());
         if (checkpoint.complete()) {

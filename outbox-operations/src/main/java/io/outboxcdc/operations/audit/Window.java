@@ -52,8 +52,7 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
     }
 
     WindowComparison.Rows rows(MappedTable table, long routedSince) {
-        // A row stores only the lower 32 bits of its transaction id.
-        String xid = "(" + end.xid() + "::bigint + age('" + (end.xid() & 0xFFFF_FFFFL) + "'::xid) - age(xmin))";
+        String xid = rowXid();
         String selected = xid + " >= " + start().xid();
         Optional<CatalogTable.Column> time = table.timeColumn();
         if (time.isPresent()) {
@@ -74,6 +73,16 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
         }
         return new WindowComparison.Rows(
                 table, "(" + selected + ") AND " + xid + " < " + end.xid(), xid + " >= " + routedSince);
+    }
+
+    /** A condition for the rows that earlier windows have compared. */
+    String earlierRows(MappedTable table) {
+        return rowXid() + " < " + start().xid() + " AND (" + rows(table, 0).selected() + ") IS NOT TRUE";
+    }
+
+    private String rowXid() {
+        // A row stores only the lower 32 bits of its transaction id.
+        return "(" + end.xid() + "::bigint + age('" + (end.xid() & 0xFFFF_FFFFL) + "'::xid) - age(xmin))";
     }
 
     /** In the column's own type, so that its index and partition pruning apply. */

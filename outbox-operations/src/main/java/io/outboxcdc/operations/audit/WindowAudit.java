@@ -3,13 +3,16 @@ package io.outboxcdc.operations.audit;
 import io.outboxcdc.operations.verify.TopicLog;
 import io.outboxcdc.operations.verify.VerifyOptions;
 import io.outboxcdc.operations.verify.WindowComparison;
+import io.outboxcdc.operations.verify.WindowComparison.Rows;
 import io.outboxcdc.operations.verify.WindowComparison.Search;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -24,9 +27,11 @@ record WindowAudit(
     /** Stores nothing if Kafka has lost the window's start meanwhile, or another monitor was faster. */
     void run() throws SQLException, InterruptedException {
         LogPositions starts = store.starts(window.start());
-        Optional<Instant> absent = attempt(Search.from(starts::next), false);
+        List<Rows> rows = new ArrayList<>(new ReleasedEvents(store, scope, window).rows(routedSince));
+        scope.tables().forEach(table -> rows.add(window.rows(table, routedSince)));
+        Optional<Instant> absent = attempt(rows, Search.from(starts::next), false);
         if (absent.isPresent() && window.sweep() && !window.start().complete()) {
-            absent = attempt(Search.from(store.starts(window.lastComplete())::next), false);
+            absent = attempt(rows, Search.from(store.starts(window.lastComplete())::next), false);
         }
         if (absent.isPresent()) {
             // An UPDATE or a table rewrite gives a delivered row a new transaction id, but no new record.
@@ -34,31 +39,26 @@ record WindowAudit(
                     absent.filter(time -> scope.hasServerTimes()).flatMap(window::before);
             LogPositions positions = earlier.isPresent() ? store.starts(earlier.get()) : LogPositions.NONE;
             Instant recent = scope.hasServerTimes() ? window.start().time() : Instant.MAX;
-            attempt(new Search(positions::afterLastRecord, recent, starts::next), true);
+            attempt(rows, new Search(positions::afterLastRecord, recent, starts::next), true);
         }
     }
 
     /** If records are absent and the search is not {@code exhaustive}, stores nothing and returns the time of the oldest row. */
-    private Optional<Instant> attempt(Search search, boolean exhaustive) throws SQLException, InterruptedException {
+    private Optional<Instant> attempt(List<Rows> rows, Search search, boolean exhaustive)
+            throws SQLException, InterruptedException {
         AuditFindings findings = new AuditFindings(store, scope.ids());
         boolean hasMissing = findings.hasMissing();
         Checkpoint previous = window.start();
         LogPositions before = store.ends(previous);
         Map<TopicPartition, LogPositions.Entry> read = new HashMap<>();
         try (WindowComparison comparison = new WindowComparison(options, log)) {
-            WindowComparison.Result result = comparison.run(
-                    store.connection(),
-                    scope.tables().stream()
-                            .map(table -> window.rows(table, routedSince))
-                            .toList(),
-                    search,
-                    batch -> {
-                        ConsumerRecord<?, ?> last = batch.get(batch.size() - 1);
-                        read.put(new TopicPartition(last.topic(), last.partition()), LogPositions.Entry.after(last));
-                        if (hasMissing) {
-                            findings.clear(batch);
-                        }
-                    });
+            WindowComparison.Result result = comparison.run(store.connection(), rows, search, batch -> {
+                ConsumerRecord<?, ?> last = batch.get(batch.size() - 1);
+                read.put(new TopicPartition(last.topic(), last.partition()), LogPositions.Entry.after(last));
+                if (hasMissing) {
+                    findings.clear(batch);
+                }
+            });
             if (result.missing() > 0 && !exhaustive) {
                 return Optional.of(result.oldest());
             }
@@ -78,12 +78,13 @@ record WindowAudit(
                     window.end().time(),
                     window.sweep(),
                     previous.verified() + result.verified(),
-                    previous.unverified() + result.unverified());
+                    previous.unverified() + result.unverified(),
+                    previous.missing() + result.missing() + result.held());
             store.write(() -> {
                 boolean current = store.history().equals(window.history());
                 if (current) {
-                    if (result.missing() > 0 || duplicates) {
-                        findings.add(comparison, duplicates);
+                    if (result.missing() > 0 || result.held() > 0 || duplicates) {
+                        findings.add(comparison, duplicates, result.held() > 0);
                     }
                     findings.prune();
                     store.add(next, before, before.advance(comparison.ranges(), read), result.doubt());

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TransformChain;
 import io.outboxcdc.client.ledger.Finding;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Position;
@@ -13,6 +14,7 @@ import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.sql.internal.task.RowSecurity;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -60,11 +62,16 @@ public final class WindowComparison implements AutoCloseable {
     /**
      * The counts of a comparison.
      *
-     * @param unverified rows without a record that may nevertheless have been delivered, filtered or held
+     * @param unverified rows without a record that may nevertheless have been delivered or filtered
+     * @param held rows that wait after a dead letter; {@link #report} gives them as {@link Kind#ON_THE_WAY}
      * @param doubt the possible reasons for those
      * @param oldest the earliest time of a compared row
      */
-    public record Result(long verified, long missing, long duplicated, long unverified, String doubt, Instant oldest) {}
+    public record Result(
+            long verified, long missing, long duplicated, long unverified, long held, String doubt, Instant oldest) {}
+
+    /** Where a type's events go, and why one may be absent there. */
+    private record Route(Set<String> topics, Optional<String> doubt) {}
 
     private static final Settlement CONFIRMED = new Settlement(OutboxColumns.UNPUBLISHED - 1, false);
     private static final int FILTER_BITS = 1 << 23;
@@ -110,7 +117,7 @@ public final class WindowComparison implements AutoCloseable {
         WindowRetention ofRecent =
                 recentlyTrimmed.equals(trimmed) ? ofOlder : new WindowRetention(pipeline, log, ranges, recentlyTrimmed);
         connection.setAutoCommit(false);
-        Sql.execute(connection, "SET LOCAL row_security = off; SET LOCAL lock_timeout = '5s'; SET LOCAL jit = off");
+        Sql.execute(connection, "SET LOCAL lock_timeout = '5s'; SET LOCAL jit = off");
         for (Rows each : rows) {
             readRows(connection, each, micros -> time(micros).isAfter(search.recent()) ? ofRecent : ofOlder);
         }
@@ -124,13 +131,10 @@ public final class WindowComparison implements AutoCloseable {
                 || !recentlyTrimmed.containsAll(trimmed(after, search.recentStart()))) {
             throw new CannotVerifyException("Kafka deleted old records during the comparison");
         }
-        long unverified = tally.count(Kind.NOT_RETAINED) + tally.count(Kind.ON_THE_WAY);
+        long unverified = tally.count(Kind.NOT_RETAINED) + tally.count(Kind.ON_THE_WAY) - comparison.held();
         List<String> doubts = new ArrayList<>();
-        if (tally.count(Kind.ON_THE_WAY) > 0) {
-            doubts.add(
-                    comparison.held() > 0
-                            ? "events were held after a dead letter"
-                            : "events were left to the polling relay");
+        if (tally.count(Kind.ON_THE_WAY) > comparison.held()) {
+            doubts.add("events were left to the polling relay");
         }
         if (tally.count(Kind.NOT_RETAINED) > 0) {
             Stream.concat(comparison.coverage().doubts().stream(), Stream.concat(ofRecent.doubts(), ofOlder.doubts()))
@@ -139,10 +143,11 @@ public final class WindowComparison implements AutoCloseable {
                     .forEach(doubts::add);
         }
         return new Result(
-                tally.committed() - missing - unverified,
+                tally.committed() - missing - unverified - comparison.held(),
                 missing,
                 tally.count(Kind.DUPLICATED),
                 unverified,
+                comparison.held(),
                 String.join(", ", doubts),
                 time(oldestMicros));
     }
@@ -169,26 +174,43 @@ public final class WindowComparison implements AutoCloseable {
 
     private void readRows(Connection connection, Rows rows, LongFunction<WindowRetention> byTime) throws SQLException {
         MappedTable table = rows.table();
-        Map<String, Set<String>> routes = new HashMap<>();
+        // Turning it off makes every policy an error, even one that shows all rows.
+        boolean openPolicy = RowSecurity.find(
+                        connection, table.id().schema(), table.id().name(), "", null)
+                .stream()
+                .anyMatch(found -> !found.hidesRows());
+        Sql.execute(connection, "SET LOCAL row_security = " + openPolicy);
+        Map<String, Route> routes = new HashMap<>();
         String query = new OutboxColumns(table, false, false)
                 .query(
                         new OrderSource.None(),
                         new RowSelection(rows.routed(), rows.selected(), Optional.empty(), List.of()));
         Sql.forEach(connection, query, row -> {
-            Set<String> topics = routes.computeIfAbsent(
-                    Objects.requireNonNullElse(row.getString(2), ""),
-                    type -> options.tables()
-                            .pipeline()
-                            .chain()
-                            .events(table.router(), type)
-                            .map(Destination::topics)
-                            .orElse(Set.of()));
+            Route route = routes.computeIfAbsent(
+                    Objects.requireNonNullElse(row.getString(2), ""), type -> route(table, type));
             wanted.set(hash(HeaderText.unwrap(Objects.requireNonNullElse(row.getString(1), ""))));
             oldestMicros = Math.min(oldestMicros, row.getLong(4));
             WindowRetention retention = byTime.apply(row.getLong(4));
-            comparison.addRow(table, row, true, row.getBoolean(7) ? retention.of(topics) : retention.rerouted());
+            Optional<String> doubt = row.getBoolean(7)
+                    ? route.doubt()
+                    : Optional.of("the connector's transforms or filters have changed");
+            comparison.addRow(
+                    table, row, true, doubt.map(retention::doubted).orElseGet(() -> retention.of(route.topics())));
         });
-        routes.values().forEach(destinations::addAll);
+        routes.values().forEach(route -> destinations.addAll(route.topics()));
+    }
+
+    private Route route(MappedTable table, String type) {
+        TransformChain chain = options.tables().pipeline().chain();
+        Optional<Destination> destination = chain.events(table.router(), type);
+        return new Route(
+                destination.map(Destination::topics).orElse(Set.of()),
+                destination
+                        .flatMap(Destination::opaque)
+                        .or(chain.changes(table.router(), table.id())::opaque)
+                        .map(
+                                "transform %1$s may drop or reroute events (if it never does, set transforms.%1$s.outbox.neutral=true)"
+                                        ::formatted));
     }
 
     private void readRecords(

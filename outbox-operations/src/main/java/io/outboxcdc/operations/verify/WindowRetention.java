@@ -27,7 +27,7 @@ final class WindowRetention {
     private final Map<String, Retention> byTopic = new HashMap<>();
     private final Map<Set<String>, TopicRetention> byDestination = new HashMap<>();
     private final Retention ofLetters;
-    private final TopicRetention rerouted;
+    private final Map<String, TopicRetention> byDoubt = new HashMap<>();
 
     /** {@code trimmed} are the partitions that have deleted records of that part. */
     WindowRetention(Pipeline pipeline, TopicLog log, List<Range> ranges, Set<TopicPartition> trimmed)
@@ -52,7 +52,6 @@ final class WindowRetention {
             byTopic.merge(partition.topic(), retention, Retention::worse);
         }
         ofLetters = letterDoubt(log).map(WindowRetention::never).orElseGet(() -> worst(topics.deadLetters()));
-        rerouted = uniform(never("the connector's transforms or filters have changed"));
     }
 
     /** For a row that goes to one of these topics, or becomes a dead letter. */
@@ -61,13 +60,13 @@ final class WindowRetention {
                 destination, names -> uniform(worst(names).worse(ofLetters)));
     }
 
-    /** For a row that another configuration may have routed or dropped. */
-    TopicRetention rerouted() {
-        return rerouted;
+    /** For a row that may have been routed elsewhere or dropped on purpose. */
+    TopicRetention doubted(String reason) {
+        return byDoubt.computeIfAbsent(reason, first -> uniform(never(reason)));
     }
 
     Stream<String> doubts() {
-        return Stream.concat(Stream.of(rerouted), byDestination.values().stream())
+        return Stream.concat(byDoubt.values().stream(), byDestination.values().stream())
                 .map(retention -> retention.doubted().reason())
                 .filter(reason -> !reason.isEmpty());
     }

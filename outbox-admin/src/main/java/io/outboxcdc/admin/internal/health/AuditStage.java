@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 public final class AuditStage {
 
     private static final String NAME = "Audit";
-    private static final int STALE_SECONDS = 300;
 
     private AuditStage() {}
 
@@ -41,9 +40,9 @@ public final class AuditStage {
                 + progress.since().truncatedTo(ChronoUnit.SECONDS)
                 + " until " + Words.duration(progress.ageSeconds()) + " ago"
                 + (progress.unverified() > 0 ? "; " + progress.unverified() + " not audited: " + progress.doubt() : "")
-                + (audit.obstacle().isEmpty() ? "" : "; " + audit.obstacle());
-        boolean advancing = progress.ageSeconds() < STALE_SECONDS
-                && (audit.obstacle().isEmpty() || audit.obstacle().startsWith(AuditFacts.WAITING));
+                + (audit.obstacle().isEmpty() ? "" : "; " + audit.obstacle())
+                + (audit.isStalled() ? "; retention keeps later rows" : "");
+        boolean advancing = progress.ageSeconds() < AuditFacts.STALE_SECONDS && !audit.isBlocked();
         return new Stage(
                 NAME,
                 advancing && progress.verified() > 0 && !progress.doubtful() ? Health.HEALTHY : Health.NOT_MONITORED,

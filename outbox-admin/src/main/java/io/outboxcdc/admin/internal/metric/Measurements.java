@@ -172,6 +172,12 @@ public final class Measurements {
                         .map(ExpectedSlot::slot));
         Optional<AuditFacts> own = audit.filter(any -> !follows);
         add(
+                Metric.AUDIT_STALLED,
+                own.filter(AuditFacts::isStalled).isPresent()
+                                && !status.observation().isRelayed()
+                        ? 1
+                        : 0);
+        add(
                 Metric.AUDIT_MISSING_EVENTS,
                 own.map(found -> found.missing().count()).orElse(0L));
         add(

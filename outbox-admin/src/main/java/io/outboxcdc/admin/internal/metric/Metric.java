@@ -42,6 +42,7 @@ public enum Metric {
     HELD_AGGREGATES(Of.SLOT, "Aggregate ids that wait for a dead letter to be resolved"),
     HELD_EVENTS(Of.SLOT, "Later events of held aggregates"),
     AUDIT_AGE_SECONDS(Of.SLOT, "Age of the point up to which delivery is audited; +Inf if it is not audited"),
+    AUDIT_STALLED(Of.SLOT, "1 if the audit has failed or been stopped for five minutes, or is six hours late"),
     AUDIT_MISSING_EVENTS(Of.SLOT, "Events that Kafka lacks, up to 100,000; the first shard reports for all"),
     AUDIT_DUPLICATED_EVENTS(Of.SLOT, "Events found duplicated in the last hour despite exactly-once delivery"),
     AUDIT_UNVERIFIED_EVENTS(Of.SLOT, "Events since the audit began that it could neither find nor prove missing"),

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.internal.task.RowSecurity;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,13 +20,16 @@ public final class AuditReading {
     public static final String NOT_INSTALLED =
             "the tables of sql/57_audit.sql are missing, or this role cannot read them";
 
+    /** Matches the suffixes of the audit's tables. */
+    public static final String TABLES = "_audit_(state|mark|event)";
+
     private static final String PROGRESS = """
             SELECT (SELECT taken_at FROM %2$s WHERE pipeline = s.pipeline ORDER BY before_xid LIMIT 1),
                 extract(epoch FROM now() - taken_at), verified, unverified, doubt, doubted_at > now() - interval '1 hour'
             FROM %1$s s JOIN %2$s m USING (pipeline) WHERE pipeline = ? AND m.xmin = written_xid ORDER BY before_xid DESC LIMIT 1""";
 
     private static final String OBSTACLE = """
-            SELECT CASE WHEN checked_at < now() - interval '5 minutes' THEN 'no recent round; see the log of the monitor' ELSE obstacle END
+            SELECT CASE WHEN checked_at < now() - interval '5 minutes' THEN 'no round has ended recently; see the log of the monitor' ELSE obstacle END
             FROM %s WHERE pipeline = ?""";
 
     private AuditReading() {}
@@ -46,10 +50,23 @@ public final class AuditReading {
         return Optional.empty();
     }
 
+    /** The problem and its fix, if row-level security can hide rows of the tables with these suffixes. */
+    public static Optional<String> hiddenRows(Connection connection, TableId outbox, String suffixes)
+            throws SQLException {
+        return RowSecurity.find(connection, outbox.schema(), outbox.name(), suffixes, null).stream()
+                .filter(RowSecurity::hidesRows)
+                .map(found -> found.problem() + ". " + found.policyFix())
+                .findFirst();
+    }
+
     public static AuditFacts read(Connection connection, List<TableId> outboxes, String slot) throws SQLException {
         Optional<TableId> home = home(connection, outboxes);
         if (home.isEmpty()) {
             return AuditFacts.notAudited(NOT_INSTALLED);
+        }
+        Optional<String> hidden = hiddenRows(connection, home.get(), TABLES);
+        if (hidden.isPresent()) {
+            return AuditFacts.notAudited(hidden.get());
         }
         String pipeline = Shard.of(slot).base();
         String state = Sql.related(home.get(), "audit_state").sql();

@@ -18,6 +18,11 @@ public record AuditFacts(
     /** Begins an obstacle that is part of normal operation. */
     public static final String WAITING = "waiting for ";
 
+    public static final int STALE_SECONDS = 300;
+
+    /** Backlogs and long transactions have their own alerts. */
+    private static final int MAX_WAIT_SECONDS = 6 * 3600;
+
     public static final String TABLE_FREE = "logical messages have no rows to compare";
     public static final String RELAYED = "the monitor does not know the polling relay's routing; run outboxctl verify";
 
@@ -41,6 +46,16 @@ public record AuditFacts(
                     + String.join(", ", ids).replaceAll("[\\p{Cc}\\p{Cf}]", "?")
                     + (count > ids.size() ? ", ...)" : ")");
         }
+    }
+
+    /** Whether its rounds fail or have stopped. */
+    public boolean isBlocked() {
+        return !obstacle.isEmpty() && !obstacle.startsWith(WAITING);
+    }
+
+    /** Whether an audit that has started needs an operator. */
+    public boolean isStalled() {
+        return progress.isPresent() && progress.get().ageSeconds() > (isBlocked() ? STALE_SECONDS : MAX_WAIT_SECONDS);
     }
 
     public static AuditFacts notAudited(String reason) {

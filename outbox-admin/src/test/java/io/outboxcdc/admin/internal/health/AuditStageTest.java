@@ -53,4 +53,19 @@ class AuditStageTest {
                 .containsOnlyOnce("--connector 'billing events'")
                 .contains("a?[2J, b", "UPDATE billing.outbox_audit_event", "pipeline = 'billing_outbox'");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "20, cannot read Kafka, false",
+        "900, cannot read Kafka, true",
+        "9000, waiting for an open write transaction, false",
+        "90000, waiting for slot outbox, true"
+    })
+    void aFailureStallsTheAuditSoonerThanAWait(double age, String obstacle, boolean stalled) {
+        Progress progress = new Progress(Instant.EPOCH, age, 1, 0, "", false);
+
+        assertThat(new AuditFacts(Optional.of(progress), obstacle, Events.NONE, Events.NONE, "").isStalled())
+                .isEqualTo(stalled);
+        assertThat(AuditFacts.notAudited(obstacle).isStalled()).isFalse();
+    }
 }

@@ -37,6 +37,10 @@ record OutboxObjects(TableId outbox) {
         return find(session, settings, "_kept_row", "r.relowner = o.relowner");
     }
 
+    static List<OutboxObjects> withAudit(Session session, StreamSettings settings) throws SQLException {
+        return find(session, settings, "_audit_state", "has_any_column_privilege(r.oid, 'UPDATE')");
+    }
+
     static List<OutboxObjects> withJournal(Session session, StreamSettings settings) throws SQLException {
         return find(
                 session,

@@ -68,6 +68,7 @@ public final class TaskGate extends EventGate implements RejectionHistory {
         Optional<HoldPosition> sent = exactlyOnce ? Optional.empty() : holds.map(HoldingStream::position);
         try {
             keptRows.get().checkAccess();
+            RoutingReport.send(stream, config);
             Optional<HoldStartup.Result> found = HoldStartup.run(stream, router.isPresent(), start, sent);
             holds = found.map(result -> new HoldingStream(router.orElseThrow(), result));
         } catch (SQLException e) {

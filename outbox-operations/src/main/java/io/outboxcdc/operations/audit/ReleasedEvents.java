@@ -1,0 +1,56 @@
+package io.outboxcdc.operations.audit;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.read.HoldTables;
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.verify.WindowComparison.Rows;
+
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * Events that were held when their own window was compared. A release does not change their rows, so they are added to a later window.
+ * Their entries outlast that window, in case Kafka loses its records.
+ */
+record ReleasedEvents(AuditStore store, AuditScope scope, Window window) {
+
+    /** Assigns the events that no longer wait to this window, and returns their rows. Call it before Kafka is read. */
+    List<Rows> rows(long routedSince) throws SQLException {
+        String table = store.table("event");
+        String held = " WHERE pipeline = " + Sql.literal(store.pipeline()) + " AND state = 'held'";
+        if (!Sql.isTrue(store.connection(), "EXISTS (SELECT FROM " + table + held + ")")) {
+            return List.of();
+        }
+        HoldTables holds = HoldTables.of(store.connection(), scope.ids()::contains, true);
+        String released = holds.isEmpty()
+                ? ""
+                : " AND NOT EXISTS (SELECT FROM " + holds.waiting(List.of(store.pipeline()))
+                        + " AS waiting WHERE reason IS NULL AND waiting.event_id = event.event_id)";
+        long xid = window.start().xid();
+        store.write(() -> Sql.execute(
+                store.connection(),
+                "UPDATE " + table + " AS event SET released_xid = ?, found_at = now()" + held
+                        + " AND released_xid IS NULL" + released,
+                xid));
+        String due = " FROM " + table + held + " AND released_xid >= " + xid;
+        if (!Sql.isTrue(store.connection(), "EXISTS (SELECT" + due + ")")) {
+            return List.of();
+        }
+        return scope.tables().stream()
+                .map(outbox -> new Rows(
+                        outbox,
+                        hasId(outbox, due) + " AND " + window.earlierRows(outbox),
+                        Boolean.toString(xid >= routedSince)))
+                .toList();
+    }
+
+    /** Uses the primary key's index for UUIDs. */
+    private static String hasId(MappedTable outbox, String entries) {
+        return outbox.hasUuids()
+                ? outbox.sql(ColumnRole.ID)
+                        + " IN (SELECT CASE WHEN event_id ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN event_id::uuid END"
+                        + entries + ")"
+                : outbox.idText() + " IN (SELECT event_id" + entries + ")";
+    }
+}

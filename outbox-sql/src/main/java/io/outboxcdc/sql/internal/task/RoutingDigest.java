@@ -1,0 +1,28 @@
+package io.outboxcdc.sql.internal.task;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/** A digest of the connector settings that decide whether, where and how often a row is published. */
+public final class RoutingDigest {
+
+    private static final Pattern ROUTING = Pattern.compile(
+            "(transforms|predicates)(\\..*)?|.*clude\\.list|skipped\\.operations|header\\.converter.*|exactly\\.once\\.support");
+
+    /** A change makes the audit excuse absent events, so router options that only shape a record are left out, as are secrets. */
+    private static final Pattern IGNORED =
+            Pattern.compile("transforms\\.[^.]+\\.(max\\.record\\.bytes|topic\\.partitions"
+                    + "|(hold|tracing|table\\.fields?\\.additional|table\\.json|table\\.expand)\\..*)"
+                    + "|.*(password|secret|token|credentials|user\\.info|jaas\\.config|\\.key)");
+
+    private RoutingDigest() {}
+
+    public static UUID of(Map<String, String> connector) {
+        Map<String, String> settings = new TreeMap<>(connector);
+        settings.keySet().removeIf(ROUTING.asMatchPredicate().negate().or(IGNORED.asMatchPredicate()));
+        return UUID.nameUUIDFromBytes(settings.toString().getBytes(StandardCharsets.UTF_8));
+    }
+}
