@@ -64,8 +64,8 @@ final class RepairPipeline implements AutoCloseable {
     final Layout layout;
     final List<Shard> shards;
     final Connection database;
-    private final LocalStack stack;
-    private final PostgresAddress address;
+    final LocalStack stack;
+    final PostgresAddress address;
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Map<String, List<String>> records = new TreeMap<>();
     private final Map<Shard, Map<String, String>> deployed = new HashMap<>();

@@ -59,12 +59,16 @@ final class RepairSequence {
             pipeline.records().clear();
             steps.add(model.holds ? "hold" : "dead-letter");
             settings.deploy();
+            RepairAudit audit = new RepairAudit(pipeline, model);
+            audit.round();
             write(5);
             while (steps.size() < STEPS) {
                 checks.compare();
+                audit.round();
                 step();
             }
             finish();
+            audit.finish();
             return steps;
         } catch (Exception | AssertionError e) {
             throw new AssertionError(

@@ -3,7 +3,7 @@ package io.outboxcdc.it.faults;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Faults of all kinds at random under 1,000 events a second, or what the machine can write, for ten minutes with
- * each profile. Other values: {@code -Doutbox.faults.minutes=...}, and {@code -Doutbox.faults.seed=...} as it was
+ * each profile and the audit. Other values: {@code -Doutbox.faults.minutes=...}, {@code -Doutbox.faults.profile=...}, and {@code -Doutbox.faults.seed=...} as it was
  * printed.
  */
 @Tag("faults")
@@ -69,14 +69,27 @@ class SoakIT {
         }
     }
 
+    static List<Profile> profiles() {
+        String chosen = System.getProperty("outbox.faults.profile");
+        return chosen == null ? List.of(Profile.values()) : List.of(Profile.valueOf(chosen));
+    }
+
     @ParameterizedTest
-    @EnumSource(Profile.class)
+    @MethodSource("profiles")
     void nothingIsLostWhateverHappens(Profile profile, @TempDir Path folder) throws Exception {
         try (SynchronizedPair database = new SynchronizedPair(folder);
                 FaultStack stack = FaultStack.startForThroughput(database.address(), profile);
                 Wire wire = Wire.to(stack.stack().postgres())) {
             stack.deployBehind(wire);
-            assertThat(soak(stack, database, wire)).matches(Outcome::keepsThePromise);
+            try (AuditedPipeline audited = new AuditedPipeline(stack.stack(), folder)) {
+                Outcome outcome = soak(stack, database, wire);
+
+                audited.assertNoAlarm();
+                String verified = stack.text("SELECT max(verified) FROM outbox_audit_mark");
+                System.out.println("The audit verified " + verified + " events.");
+                assertThat(outcome).matches(Outcome::keepsThePromise);
+                assertThat(verified).isEqualTo(stack.text("SELECT count(*) FROM outbox"));
+            }
         }
     }
 
