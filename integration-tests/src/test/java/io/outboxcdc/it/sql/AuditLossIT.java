@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.internal.health.Health;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.sql.SqlScripts;
@@ -201,5 +202,26 @@ class AuditLossIT extends AuditedDatabase {
         }
 
         assertThat(missing()).isEqualTo(lost);
+    }
+
+    @Test
+    void aLostRedriveIsNotCoveredByItsOldDeadLetter() throws Exception {
+        start();
+        List<String> ids = write("order", 1);
+        kafka.publish("outbox.dead-letter", ids);
+        assertThat(missing()).isEmpty();
+
+        database.run(
+                Sql.script("runtime/dead_letter_journal.sql").replace(":journal", "outbox_dead_letter"),
+                "GRANT SELECT ON outbox_dead_letter TO pg_monitor",
+                "WITH moved AS (UPDATE outbox SET payload = '[]' RETURNING id) INSERT INTO outbox_dead_letter SELECT '', 0, 0, 0, '%s', id, '', 'redriven' FROM moved"
+                        .formatted(new DeadLetter(kafka.topic("outbox.dead-letter")
+                                        .records
+                                        .get(0))
+                                .fingerprint()));
+        assertThat(missing()).isEqualTo(ids);
+
+        kafka.publish("outbox.dead-letter", ids);
+        assertThat(missing()).isEmpty();
     }
 }

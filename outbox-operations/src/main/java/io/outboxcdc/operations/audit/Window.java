@@ -80,7 +80,8 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
         return rowXid() + " < " + start().xid() + " AND (" + rows(table, 0).selected() + ") IS NOT TRUE";
     }
 
-    private String rowXid() {
+    /** SQL for the id of the transaction that wrote a row. */
+    String rowXid() {
         // A row stores only the lower 32 bits of its transaction id.
         return "(" + end.xid() + "::bigint + age('" + (end.xid() & 0xFFFF_FFFFL) + "'::xid) - age(xmin))";
     }

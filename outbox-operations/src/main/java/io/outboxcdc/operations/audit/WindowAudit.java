@@ -47,6 +47,7 @@ record WindowAudit(
     private Optional<Instant> attempt(List<Rows> rows, Search search, boolean exhaustive)
             throws SQLException, InterruptedException {
         AuditFindings findings = new AuditFindings(store, scope.ids());
+        RedrivenLetters redriven = new RedrivenLetters(store.connection(), scope.ids(), options.topics(), window);
         boolean hasMissing = findings.hasMissing();
         Checkpoint previous = window.start();
         LogPositions before = store.ends(previous);
@@ -55,9 +56,11 @@ record WindowAudit(
             WindowComparison.Result result = comparison.run(store.connection(), rows, search, batch -> {
                 ConsumerRecord<?, ?> last = batch.get(batch.size() - 1);
                 read.put(new TopicPartition(last.topic(), last.partition()), LogPositions.Entry.after(last));
+                List<ConsumerRecord<byte[], byte[]>> current = redriven.removeFrom(batch);
                 if (hasMissing) {
-                    findings.clear(batch);
+                    findings.clear(current);
                 }
+                return current;
             });
             if (result.missing() > 0 && !exhaustive) {
                 return Optional.of(result.oldest());

@@ -1,7 +1,6 @@
 package io.outboxcdc.operations.verify;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
@@ -70,6 +69,11 @@ public final class WindowComparison implements AutoCloseable {
     public record Result(
             long verified, long missing, long duplicated, long unverified, long held, String doubt, Instant oldest) {}
 
+    /** Sees every batch that is read, and returns the records that may account for a row. */
+    public interface Observer {
+        List<ConsumerRecord<byte[], byte[]>> accept(List<ConsumerRecord<byte[], byte[]>> batch) throws SQLException;
+    }
+
     /** Where a type's events go, and why one may be absent there. */
     private record Route(Set<String> topics, Optional<String> doubt) {}
 
@@ -100,12 +104,8 @@ public final class WindowComparison implements AutoCloseable {
         return topics.origin() == EventTopics.Origin.ROUTER && tables.stream().allMatch(MappedTable::hasUuids);
     }
 
-    /** Call it once, in auto-commit mode. {@code observer} sees all records. */
-    public Result run(
-            Connection connection,
-            List<Rows> rows,
-            Search search,
-            TopicScanner.Batches<ConsumerRecord<byte[], byte[]>> observer)
+    /** Call it once, in auto-commit mode. */
+    public Result run(Connection connection, List<Rows> rows, Search search, Observer observer)
             throws SQLException, InterruptedException {
         List<MappedTable> tables = rows.stream().map(Rows::table).toList();
         comparison.readHeld(connection, tables);
@@ -213,10 +213,7 @@ public final class WindowComparison implements AutoCloseable {
                                         ::formatted));
     }
 
-    private void readRecords(
-            List<MappedTable> tables,
-            ToLongFunction<Range> start,
-            TopicScanner.Batches<ConsumerRecord<byte[], byte[]>> observer)
+    private void readRecords(List<MappedTable> tables, ToLongFunction<Range> start, Observer observer)
             throws SQLException {
         boolean uuids = tables.stream().allMatch(MappedTable::hasUuids);
         boolean all = readsAllTopics(options.topics(), tables);
@@ -233,13 +230,12 @@ public final class WindowComparison implements AutoCloseable {
             }
             int lane = lanes.indexOf(
                     new TopicPartition(batch.get(0).topic(), batch.get(0).partition()));
-            for (ConsumerRecord<byte[], byte[]> record : batch) {
+            for (ConsumerRecord<byte[], byte[]> record : observer.accept(batch)) {
                 if (wanted.get(
                         hash(HeaderText.of(record.headers(), HeaderText.ID).orElse("")))) {
                     comparison.addRecord(record, new Position(lane, record.offset()), false, uuids);
                 }
             }
-            observer.accept(batch);
         });
     }
 
