@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What there is to say about a slot and its outbox: what the rule has found first, then the slot's state if it is bad. */
+/** Alert details for a slot and its outbox: the rule's finding, then the slot's state if it is unhealthy. */
 final class SlotDetails {
 
     private static final Set<SlotState> FLOWING =
@@ -58,7 +58,7 @@ final class SlotDetails {
                         && slot.expected().slot().equals(labels.get("slot")));
     }
 
-    /** After some faults a slot is well again, and events are missing all the same. */
+    /** After some faults, events can still be missing although the slot is healthy again. */
     private static String missed(AlertRule rule, SlotStatus slot) {
         return switch (rule) {
             case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, OFFSET_AHEAD, PUBLICATION_BROKEN ->
@@ -137,7 +137,7 @@ final class SlotDetails {
         return String.join(" ", sentences);
     }
 
-    /** Of what neither the state nor the forecast speaks. */
+    /** Describes a metric that neither the slot's state nor the forecast covers. */
     private static Optional<String> figure(Metric metric, double value, SlotStatus slot) {
         return switch (metric) {
             case DEAD_LETTERS_RECENTLY ->

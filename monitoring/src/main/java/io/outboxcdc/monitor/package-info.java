@@ -3,4 +3,3 @@
 package io.outboxcdc.monitor;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -62,7 +62,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
     private final LocalCounts counts;
     private volatile @Nullable Plan plan;
 
-    /** What {@link #configure(Map)} has made of the options. */
+    /** The state that {@link #configure(Map)} derives from the options. */
     private record Plan(Settings settings, ChangeReader reader, EventRules rules) {}
 
     /** Called by Kafka Connect. */

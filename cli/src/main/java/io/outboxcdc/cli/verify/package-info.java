@@ -3,4 +3,3 @@
 package io.outboxcdc.cli.verify;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -6,4 +6,3 @@
 package io.outboxcdc.bench;
 
 import org.jspecify.annotations.NullMarked;
-

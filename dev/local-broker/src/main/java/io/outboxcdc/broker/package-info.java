@@ -3,4 +3,3 @@
 package io.outboxcdc.broker;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -3,4 +3,3 @@
 package io.outboxcdc.monitor.act;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -3,4 +3,3 @@
 package io.outboxcdc.monitor.alert;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -53,7 +53,8 @@ final class ConnectionDefaults {
             setIfAbsent(
                     file, Option.CLUSTER_PASSWORD.key(name), file.environment().getOrDefault("CONNECT_PASSWORD", ""));
         }
-        // Reading Kafka is optional, so a generic variable alone does not turn it on for a cluster of the file.
+        // Reading Kafka is optional, so KAFKA_BOOTSTRAP_SERVERS alone does not enable it for a cluster that the file
+        // configures.
         if (fromEnvironment
                 || Endpoint.KAFKA_BOOTSTRAP_SERVERS.isOverridden(file.environment())
                 || !file.under(Option.CLUSTER_KAFKA.key(name, "")).isEmpty()) {

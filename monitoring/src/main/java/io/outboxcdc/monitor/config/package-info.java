@@ -3,4 +3,3 @@
 package io.outboxcdc.monitor.config;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -3,4 +3,3 @@
 package io.outboxcdc.monitor.serve;
 
 import org.jspecify.annotations.NullMarked;
-

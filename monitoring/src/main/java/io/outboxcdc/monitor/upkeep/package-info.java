@@ -3,4 +3,3 @@
 package io.outboxcdc.monitor.upkeep;
 
 import org.jspecify.annotations.NullMarked;
-

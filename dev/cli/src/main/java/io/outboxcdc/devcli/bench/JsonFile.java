@@ -20,7 +20,7 @@ final class JsonFile {
         void writeTo(Path file) throws IOException;
     }
 
-    /** Refuses an unusable path before the benchmark has taken its minutes. */
+    /** Rejects an unusable path at once, instead of after a long benchmark. */
     void check(CommandSpec command) {
         if (json == null) {
             return;

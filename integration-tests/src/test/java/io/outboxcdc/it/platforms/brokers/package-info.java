@@ -3,4 +3,3 @@
 package io.outboxcdc.it.platforms.brokers;
 
 import org.jspecify.annotations.NullMarked;
-

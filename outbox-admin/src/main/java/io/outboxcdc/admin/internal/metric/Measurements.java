@@ -44,7 +44,7 @@ public final class Measurements {
     private final Extras extras;
     private final List<Measurement> all = new ArrayList<>();
 
-    /** Of the slot, database, cluster or connector being measured. */
+    /** The label values of the slot, database, cluster or connector being measured. */
     private List<String> labels = List.of();
 
     /** Values from outside the sample. {@code upkeep} is by database. */

@@ -27,7 +27,7 @@ public record SlotRegistration(
         boolean movedOnPurpose,
         Optional<Receipt> receipt) {
 
-    /** One without a receipt. */
+    /** A registration without a receipt. */
     public SlotRegistration(
             String publication,
             Lsn position,

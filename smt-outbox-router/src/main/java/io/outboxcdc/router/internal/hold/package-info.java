@@ -33,4 +33,3 @@
 package io.outboxcdc.router.internal.hold;
 
 import org.jspecify.annotations.NullMarked;
-

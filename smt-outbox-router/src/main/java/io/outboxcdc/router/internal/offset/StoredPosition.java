@@ -21,7 +21,7 @@ public record StoredPosition(Kind kind, long commit, long farthest, long transac
         IN_TRANSACTION
     }
 
-    /** Empty for Debezium's first heartbeat and snapshot: their LSN is the end of the WAL, which nothing was read up to. */
+    /** Empty for Debezium's first heartbeat and snapshot. Their LSN is the end of the WAL, which the stream has not reached. */
     public static Optional<StoredPosition> of(Map<String, ?> offset) {
         long commit = SourceOffset.number(
                 offset, offset.get(SourceOffset.COMMIT) == null ? SourceOffset.PROCESSED : SourceOffset.COMMIT);

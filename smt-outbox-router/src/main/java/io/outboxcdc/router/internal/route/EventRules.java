@@ -178,7 +178,7 @@ public final class EventRules {
         return Optional.empty();
     }
 
-    /** The headers that options ask for. Names differ: options that name a header twice are refused. */
+    /** The headers that the options add. Their names are unique, because validation rejects duplicates. */
     private Headers headers(OutboxEvent event, Object id) {
         OutboxTable table = event.table();
         Headers headers = new ConnectHeaders().add(HeaderNames.ID, id, event.headerSchema(table.id()));
@@ -199,7 +199,7 @@ public final class EventRules {
         return value instanceof String text ? text.isBlank() : hasNoBytes(value);
     }
 
-    /** Empty as the stock router has it, and bytes of length 0 too. */
+    /** Follows the stock router's definition of empty, and also includes zero-length bytes. */
     private static boolean isEmpty(@Nullable Object payload) {
         return payload == null
                 || (payload instanceof String text

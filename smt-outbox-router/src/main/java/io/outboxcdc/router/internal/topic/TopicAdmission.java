@@ -83,7 +83,7 @@ final class TopicAdmission {
         }
     }
 
-    /** The broker refuses to create a topic that has the same name as another in its metrics. */
+    /** The broker rejects a topic whose name differs from another only by '.' and '_', because their metric names would collide. */
     private static String collidingName(String topic) {
         return topic.replace('.', '_');
     }

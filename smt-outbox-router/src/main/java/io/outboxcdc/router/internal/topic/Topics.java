@@ -11,9 +11,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The topic of an aggregate type. Thread-safe; remembers what it has worked out, since aggregate types are few.
- */
+/** Maps aggregate types to topics. Results are cached, because there are few types. Thread-safe. */
 public final class Topics {
 
     /** A longer aggregate type is not matched against the regular expression. It yields no topic, and matching could be slow. */
