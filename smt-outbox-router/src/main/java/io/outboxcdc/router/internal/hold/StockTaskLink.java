@@ -41,7 +41,7 @@ public final class StockTaskLink implements SignalActionProvider {
     private static final Map<Source, WeakReference<CommonConnectorConfig>> TASKS = new ConcurrentHashMap<>();
 
     /** Without Kafka, nothing scans the dead letters. Each one's row is then recorded, over one connection per source. */
-    private static final Map<Source, KeptRows> WITHOUT_KAFKA = new ConcurrentHashMap<>();
+    private static final Map<Source, KeptRowWriter> WITHOUT_KAFKA = new ConcurrentHashMap<>();
 
     @Override
     public <P extends Partition> Map<String, SignalAction<P>> createActions(
@@ -60,7 +60,7 @@ public final class StockTaskLink implements SignalActionProvider {
                 }
                 return new HoldOptions(settings(config).asMap()).hasOtherBroker() ? Postgres.open(config) : null;
             });
-            Postgres.write(config, KeptRows::reportLimit);
+            Postgres.write(config, KeptRowWriter::reportLimit);
         }
         return Map.of();
     }
@@ -69,11 +69,11 @@ public final class StockTaskLink implements SignalActionProvider {
     static void keep(ConnectRecord<?> record, Verdict.DeadLetter letter, boolean complete) {
         Source source = new Source(source(record, "name"), source(record, "db"));
         // The map's lock serializes the engine's threads. Treating the letter as incomplete waits for the commit.
-        KeptRows shared = WITHOUT_KAFKA.computeIfPresent(source, (same, rows) -> {
+        KeptRowWriter shared = WITHOUT_KAFKA.computeIfPresent(source, (same, rows) -> {
             rows.keep(letter, false);
             return rows;
         });
-        if (shared != null || !KeptRows.isOnlyCopy(letter, complete)) {
+        if (shared != null || !KeptRowWriter.isOnlyCopy(letter, complete)) {
             return;
         }
         task(record).ifPresent(config -> Postgres.write(config, rows -> rows.keep(letter, complete)));
@@ -113,17 +113,17 @@ public final class StockTaskLink implements SignalActionProvider {
                     new DatabaseRetry(Optional.empty()));
         }
 
-        static KeptRows open(CommonConnectorConfig config) {
+        static KeptRowWriter open(CommonConnectorConfig config) {
             Configuration settings = settings(config);
-            return new KeptRows(
+            return new KeptRowWriter(
                     StreamSettings.of(settings, (PostgresConnectorConfig) config),
                     new HoldOptions(settings.asMap()),
                     new DatabaseRetry(Optional.empty()),
                     new DisabledSafeguards());
         }
 
-        static void write(CommonConnectorConfig config, Consumer<KeptRows> change) {
-            KeptRows rows = open(config);
+        static void write(CommonConnectorConfig config, Consumer<KeptRowWriter> change) {
+            KeptRowWriter rows = open(config);
             try {
                 change.accept(rows);
             } finally {

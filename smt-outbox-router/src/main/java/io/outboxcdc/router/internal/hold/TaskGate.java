@@ -33,7 +33,7 @@ public final class TaskGate extends EventGate implements RejectionHistory {
     private boolean maySkip = true;
     private Optional<ColumnCatalog> catalog = Optional.empty();
     private Optional<RedriveJournal> journal = Optional.empty();
-    private Optional<KeptRows> keptRows = Optional.empty();
+    private Optional<KeptRowWriter> keptRows = Optional.empty();
     private volatile Optional<HoldingStream> holds = Optional.empty();
 
     public TaskGate(DisabledSafeguards disabled) {
@@ -48,7 +48,7 @@ public final class TaskGate extends EventGate implements RejectionHistory {
     /** From now on, the rows of complete letters are kept by the returned action, which must run before each Kafka commit. */
     public Runnable deferUntilCommit() {
         deferred = true;
-        return () -> keptRows.ifPresent(KeptRows::beforeCommit);
+        return () -> keptRows.ifPresent(KeptRowWriter::beforeCommit);
     }
 
     /**
@@ -59,7 +59,7 @@ public final class TaskGate extends EventGate implements RejectionHistory {
     public void start(
             StreamSettings stream, Map<String, String> config, ContinuityGuard.Start start, boolean exactlyOnce) {
         if (keptRows.isEmpty()) {
-            keptRows = Optional.of(new KeptRows(stream, new HoldOptions(config), retry, disabled));
+            keptRows = Optional.of(new KeptRowWriter(stream, new HoldOptions(config), retry, disabled));
             journal = Optional.of(new RedriveJournal(stream));
             catalog = Optional.of(new ColumnCatalog(stream, config, retry));
             maySkip = new HoldOptions(config).toleratesErrors();
@@ -78,7 +78,7 @@ public final class TaskGate extends EventGate implements RejectionHistory {
 
     public List<SourceRecord> poll(Source source) throws InterruptedException {
         bind();
-        keptRows.ifPresent(KeptRows::beforePoll);
+        keptRows.ifPresent(KeptRowWriter::beforePoll);
         try {
             return holds.isPresent() ? holds.get().poll(source) : source.read();
         } catch (SQLException e) {
@@ -94,7 +94,7 @@ public final class TaskGate extends EventGate implements RejectionHistory {
     public void stop() {
         unbind();
         holds.ifPresent(HoldingStream::close);
-        keptRows.ifPresent(KeptRows::close);
+        keptRows.ifPresent(KeptRowWriter::close);
     }
 
     @Override
@@ -112,7 +112,7 @@ public final class TaskGate extends EventGate implements RejectionHistory {
         if (holds.isPresent() && !holds.get().hold(record, letter)) {
             return false;
         }
-        if (deferred && !KeptRows.isOnlyCopy(letter, complete)) {
+        if (deferred && !KeptRowWriter.isOnlyCopy(letter, complete)) {
             keptRows.ifPresent(rows -> rows.keepAtCommit(letter));
             return true;
         }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Tells retention which rows dead letters need, before the slot can pass them. Does nothing for an outbox without our scripts. */
-final class KeptRows {
+final class KeptRowWriter {
 
     /** Further complete letters of a batch share one commit before the next poll. */
     private static final int COMMITS_PER_BATCH = 50;
@@ -50,7 +50,7 @@ final class KeptRows {
 
     private long triedNanos;
 
-    KeptRows(StreamSettings settings, HoldOptions options, DatabaseRetry retry, DisabledSafeguards disabled) {
+    KeptRowWriter(StreamSettings settings, HoldOptions options, DatabaseRetry retry, DisabledSafeguards disabled) {
         this.retry = retry;
         this.disabled = disabled;
         this.settings = settings;
