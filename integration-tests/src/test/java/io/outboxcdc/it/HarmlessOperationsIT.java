@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -21,6 +22,9 @@ class HarmlessOperationsIT extends OperatedPipeline {
     private static final String CAST =
             "transforms=outbox,cast transforms.cast.type=org.apache.kafka.connect.transforms.Cast$Key transforms.cast.spec=int32";
     private static final String HOLD = "transforms.outbox.on.invalid.event=hold";
+    private static final String STOCK = "connector.class=io.debezium.connector.postgresql.PostgresConnector";
+    private static final String SMALL = " transforms.outbox.max.record.bytes=4096";
+    private static final String LARGE = '"' + "x".repeat(5000) + '"';
 
     private ConvertedOutbox shop;
 
@@ -53,6 +57,114 @@ class HarmlessOperationsIT extends OperatedPipeline {
         assertThat(topics.idsOf(shop.letters())).hasSize(events / 5);
         assertThat(topics.idsOf(shop.events())).hasSize(events / 10 * 9 + 2);
         assertThat(keptRows()).isEqualTo(table.equals("own") ? 0 : events / 10);
+    }
+
+    @Test
+    void anIncompleteLetterOfAnAbortedTransactionKeepsNoRow() throws Exception {
+        deploy(SMALL + " transforms.outbox.table.op.invalid.behavior=fatal transaction.boundary=interval"
+                + " transaction.boundary.interval.ms=600000 skipped.operations=none");
+        outbox.execute("ALTER PUBLICATION outbox SET (publish = 'insert, update')");
+        UUID oversized = shop.insert("a", LARGE);
+        outbox.execute("UPDATE outbox SET event_type = 'Changed'");
+        shop.awaitFailure();
+        assertThat(keptRows()).isOne();
+
+        pipeline.stack().connect().put("outbox", shop.connector("").json());
+
+        topics.await(shop.events(), oversized, SOON);
+        assertThat(topics.records(shop.letters())).isEmpty();
+        await().atMost(Duration.ofSeconds(15)).until(() -> keptRows() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {HOLD, STOCK})
+    void aBacklogFromBeforeAColumnWasAddedIsDelivered(String settings) throws Exception {
+        outbox.insert(OutboxRow.of("outbox").key("a").headers("[]"));
+        UUID follower = shop.insert("a", "1");
+        insert(10_000, "n");
+        outbox.execute("ALTER TABLE outbox ADD tenant text DEFAULT 'acme'; ALTER PUBLICATION outbox SET TABLE outbox");
+        UUID later = shop.insert("b", "1");
+
+        deploy(settings + " transforms.outbox.table.fields.additional.placement=tenant:header");
+
+        assertThat(Topics.headers(shop.await(shop.events(), later))).contains("tenant=acme");
+        shop.run("deadletters discard --all --yes");
+        assertThat(shop.await(shop.events(), follower).headers().lastHeader("tenant"))
+                .isNull();
+        assertThat(topics.idsOf(shop.events())).hasSize(10_002);
+        assertThat(topics.idsOf(shop.letters())).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", STOCK})
+    void aMisspelledColumnLosesNothingEvenIfErrorsAreTolerated(String settings) throws Exception {
+        deploy(settings + " errors.tolerance=all transforms.outbox.table.fields.additional.placement=tenannt:header");
+        UUID id = shop.insert("a", "1");
+
+        await().atMost(Duration.ofSeconds(15)).until(shop::awaitFailure, trace -> trace.contains("tenannt"));
+
+        pipeline.stack().connect().put("outbox", shop.connector(settings).json());
+        topics.await(shop.events(), id, SOON);
+    }
+
+    @Test
+    void aRowThatCannotBeKeptIsNotSkippedEvenIfErrorsAreTolerated() throws Exception {
+        deploy(STOCK + SMALL + " errors.tolerance=all");
+        assertFlows();
+        outbox.execute("ALTER ROLE outbox_cdc CONNECTION LIMIT 0");
+        UUID oversized = shop.insert("a", LARGE);
+        try {
+            assertThat(shop.awaitFailure()).contains("ROW_NOT_KEPT:");
+        } finally {
+            outbox.execute("ALTER ROLE outbox_cdc CONNECTION LIMIT -1");
+        }
+
+        pipeline.stack().connect().restart("outbox");
+
+        topics.await(shop.letters(), oversized, SOON);
+        assertThat(keptRows()).isOne();
+    }
+
+    @Test
+    void resolvingALetterKeepsTheRowThatAnotherPipelineNeeds() throws Exception {
+        outbox.execute("SELECT pg_create_logical_replication_slot('audit', 'pgoutput')");
+        String audit =
+                "slot.name=audit topic.prefix=audit transforms.outbox.route.topic.replacement=audit.${routedByValue}"
+                        + " transforms.outbox.dead.letter.topic=audit-letters";
+        pipeline.stack().connect().put("audit", shop.connector(audit + SMALL).json());
+        deploy(SMALL);
+        UUID id = shop.insert("a", LARGE);
+        topics.await("audit-letters", id, SOON);
+        shop.await(shop.letters(), id);
+
+        assertThat(run(1, "deadletters discard --all --yes").everything()).contains("SHARED_OUTBOX", "audit");
+
+        // Retention does not wait for this slot, which is not registered.
+        stop("audit", "audit");
+        shop.run("deadletters redrive --all --yes --set payload=1");
+        shop.await(shop.events(), id);
+        assertThat(outbox.text("SELECT kept_for::text FROM outbox_kept_row")).isEqualTo("{audit}");
+
+        pipeline.stack().connect().resume("audit");
+        topics.await("audit.outbox", id, SOON);
+        await().atMost(SOON).until(() -> keptRows() == 0);
+    }
+
+    @Test
+    void deliveryByOnePipelineDoesNotResolveTheLetterOfAnother() throws Exception {
+        outbox.execute("INSERT INTO outbox_slot (slot_name, publication_name, registered_lsn)"
+                + " SELECT slot_name, 'outbox', lsn FROM pg_create_logical_replication_slot('audit', 'pgoutput')");
+        deploy(SMALL);
+        UUID id = shop.insert("a", LARGE);
+        shop.await(shop.letters(), id);
+        outbox.execute("DELETE FROM outbox;" + shop.insertSql(id, "a", "1"));
+        shop.await(shop.events(), id);
+
+        assertThat(run(3, "deadletters redrive --all --yes").everything()).contains("SHARED_OUTBOX");
+        assertThat(run(1, "deadletters discard --all --yes").everything()).contains("SHARED_OUTBOX", "audit");
+
+        run(0, "deadletters discard --all --yes --all-pipelines");
+        assertThat(keptRows()).isZero();
     }
 
     @Test

@@ -15,7 +15,6 @@ final class RepairSettings {
     private final RepairPipeline pipeline;
     private final RepairModel model;
     private final String column;
-    private boolean added;
     private boolean placed;
 
     RepairSettings(RepairPipeline pipeline, RepairModel model, String column) {
@@ -66,27 +65,12 @@ final class RepairSettings {
         return Optional.of("accept " + defect);
     }
 
-    /**
-     * The router fails on a streamed row that lacks a required column, so the header waits until no such row is in a slot. That includes
-     * a held event until a later offset covers it.
-     */
+    /** Rows that are held or still in a slot then lack a column that the router requires. */
     Optional<String> addColumn() throws SQLException {
-        boolean adds = !added;
-        if (adds) {
-            pipeline.addColumn(column);
-            added = true;
+        if (placed) {
+            return Optional.empty();
         }
-        if (placed
-                || !model.where(event -> model.isInFlight(event) || (model.isFollower(event) && !model.isRead(event)))
-                        .isEmpty()) {
-            return adds ? Optional.of("add a column") : Optional.empty();
-        }
-        for (int shard : model.where(model::isFollower).stream()
-                .map(event -> event.shard)
-                .distinct()
-                .toList()) {
-            pipeline.awaitConfirmed(pipeline.shards.get(shard));
-        }
+        pipeline.addColumn(column);
         placed = true;
         deploy();
         return Optional.of("send an added column as a header");
