@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.service.NearestName;
 import org.postgresql.PGProperty;
@@ -109,6 +110,8 @@ final class WorkerReview {
                 .filter(setting -> !check.knownKeys().contains(setting) && !UNDECLARED.contains(setting))
                 .filter(setting -> !setting.startsWith("database.")
                         || PGProperty.forName(setting.substring("database.".length())) == null)
+                .filter(setting -> !setting.equals(Cadence.FLUSH_SETTING)
+                        || Cadence.declaredFlush(Pipeline.of(settings)).isEmpty())
                 .filter(setting -> passedOn.stream().noneMatch(setting::startsWith))
                 .toList();
     }

@@ -53,6 +53,17 @@ class KnownSettingsTest {
                         problem -> assertThat(problem.toString()).contains(misspelt, "Did you mean " + nearest + "?"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"300000, 0", "1000, 1"})
+    void theWorkersFlushIntervalIsAcceptedOnlyWhereItRelaxesThresholds(String millis, int refusals) throws IOException {
+        Map<String, String> settings = settings(SHIPPED.resolve("outbox-connector.json"));
+        settings.put("offset.flush.interval.ms", millis);
+
+        assertThat(Deployment.checkOffline(request(settings)))
+                .filteredOn(Finding::blocksDeployment)
+                .hasSize(refusals);
+    }
+
     @Test
     void theSettingsOfAnotherConnectorAreItsOwnMatter() {
         Map<String, String> settings = Map.of("connector.class", "x.Connector", "whatever", "x");

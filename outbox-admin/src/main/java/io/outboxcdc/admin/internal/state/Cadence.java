@@ -17,6 +17,8 @@ public record Cadence(Duration heartbeat, Duration offsetFlush) {
     /** Frequent enough for the slot's position to show what is delivered. */
     public static final Cadence CONTINUOUS = new Cadence(Duration.ZERO, Duration.ZERO);
 
+    public static final String FLUSH_SETTING = "offset.flush.interval.ms";
+
     /** Connect's default {@code offset.flush.interval.ms}. Also assumed for a heartbeat interval that a config provider hides. */
     private static final Duration ASSUMED = Duration.ofMinutes(1);
 
@@ -27,7 +29,8 @@ public record Cadence(Duration heartbeat, Duration offsetFlush) {
         Duration heartbeat = pipeline.sendsHeartbeats()
                 ? millis(pipeline, "heartbeat.interval.ms").orElse(ASSUMED)
                 : Duration.ZERO;
-        Duration flush = worker.offsetFlushInterval().orElse(ASSUMED);
+        Duration flush =
+                worker.offsetFlushInterval().or(() -> declaredFlush(pipeline)).orElse(ASSUMED);
         if (worker.exactlyOnce().orElseGet(pipeline::requiresExactlyOnce)) {
             if (pipeline.settings().keyword("transaction.boundary", "poll").equals("interval")) {
                 heartbeat = heartbeat.plus(
@@ -47,6 +50,11 @@ public record Cadence(Duration heartbeat, Duration offsetFlush) {
     /** The greatest age of the slot's position. A heartbeat carries the position that the previous heartbeat's query wrote. */
     public Duration confirmationDelay() {
         return confirmationInterval().plus(heartbeat);
+    }
+
+    /** Connect ignores this worker setting in a connector, where it is often put by mistake, so it can only relax the thresholds. */
+    public static Optional<Duration> declaredFlush(Pipeline pipeline) {
+        return millis(pipeline, FLUSH_SETTING).filter(declared -> declared.compareTo(ASSUMED) > 0);
     }
 
     private static Optional<Duration> millis(Pipeline pipeline, String setting) {

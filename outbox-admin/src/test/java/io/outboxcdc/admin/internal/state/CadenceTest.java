@@ -36,6 +36,17 @@ class CadenceTest {
         assertThat(Cadence.of(pipeline, worker).confirmationInterval()).hasSeconds(interval);
     }
 
+    @ParameterizedTest
+    @CsvSource({"300000, , 300", "1000, , 60", "300000, 20, 20"})
+    void aConnectorCanDeclareALongerFlushIntervalThatItsOffsetsDoNotShow(String declared, Long recorded, long flush) {
+        WorkerSettings worker = new WorkerSettings(
+                Optional.empty(), Optional.ofNullable(recorded).map(Duration::ofSeconds));
+
+        assertThat(Cadence.of(Pipeline.of(Map.of("offset.flush.interval.ms", declared)), worker)
+                        .offsetFlush())
+                .hasSeconds(flush);
+    }
+
     @Test
     void thereIsNoLagBetweenTwoOffsetFlushes() {
         for (int second = 0; second <= 60; second++) {
