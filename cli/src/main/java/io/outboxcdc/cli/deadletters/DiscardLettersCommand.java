@@ -26,7 +26,7 @@ final class DiscardLettersCommand extends LetterCommand {
     @Mixin
     private Confirmation confirmation = new Confirmation();
 
-    @Option(names = "--all-pipelines", description = "Discard even if other pipelines hold events of this outbox.")
+    @Option(names = "--all-pipelines", description = "Discard for every pipeline that reads this outbox.")
     private boolean allPipelines;
 
     @Override
