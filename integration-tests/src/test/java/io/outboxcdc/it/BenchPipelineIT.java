@@ -27,6 +27,10 @@ class BenchPipelineIT {
                 "bench",
                 "pipeline",
                 "--quick",
+                "--backlog",
+                "1200",
+                "--seconds",
+                "1",
                 "--rounds",
                 "1",
                 "--scenario",
@@ -51,6 +55,13 @@ class BenchPipelineIT {
         }
         Set<String> jvms = Set.of("ours", "stock-tuned", "stock-default", "relay");
         Set<String> all = Set.of("ours", "stock-tuned", "stock-default", "relay", "raw-slot");
+        Set<String> connectors = Set.of("ours", "stock-tuned", "stock-default");
+        for (String cost : Set.of(
+                "transactions_per_second", "markers_per_second", "offset_records_per_second", "broker_cpu_percent")) {
+            assertThat(contenders.remove(cost)).as(cost).isEqualTo(connectors);
+        }
+        assertThat(contenders.remove("broker_cpu_seconds_per_million")).containsAll(all);
+        assertThat(contenders.remove("wal_sender_cpu_seconds_per_million")).containsAll(connectors);
         assertThat(contenders)
                 .isEqualTo(Map.of(
                         "events_per_second",
@@ -64,9 +75,9 @@ class BenchPipelineIT {
                         "cpu_seconds_per_million",
                         Set.of("ours", "ours-hold", "stock-tuned", "stock-default", "relay"),
                         "cpu_percent",
-                        Set.of("ours", "stock-tuned"),
+                        connectors,
                         "heap_mib",
-                        Set.of("ours", "ours-hold", "stock-tuned"),
+                        Set.of("ours", "ours-hold", "stock-tuned", "stock-default"),
                         "heap_before_mib",
                         Set.of("ours-hold"),
                         "peak_heap_mib",

@@ -7,19 +7,24 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.OptionalDouble;
 
 /** A database with an outbox, and the SQL that fills it. Aggregate ids are numbers. */
 record BenchDatabase(PostgresAddress address) {
 
-    static final String TOPIC = "outbox.event.order";
+    private static final String BUSINESS_WRITES = """
+            INSERT INTO purchase SELECT head, 'new', payload FROM orders WHERE n = head %% %s;
+            UPDATE purchase SET status = 'paid' WHERE id = head - 1;""".formatted(Orders.COUNT);
 
     private static final String INSERT = "INSERT INTO %s (aggregate_type, aggregate_id, event_type, payload) ";
 
-    /** Parameters: aggregate id and payload, for each row. */
+    /** Parameters: aggregate type, aggregate id and payload, for each row. */
     static String insertInto(String table, int rows) {
         return INSERT.formatted(table) + "VALUES "
-                + String.join(", ", Collections.nCopies(rows, "('order', ?, 'OrderPlaced', ?::jsonb)"));
+                + String.join(", ", Collections.nCopies(rows, "(?, ?, 'OrderPlaced', ?::jsonb)"));
     }
 
     String text(String query) throws SQLException {
@@ -40,34 +45,43 @@ record BenchDatabase(PostgresAddress address) {
         }
     }
 
-    void fill(int events, int payloadBytes, int rowsPerTransaction) throws SQLException {
-        fill(events, payloadBytes, rowsPerTransaction, 10_000);
+    void fill(Scenario scenario, int events, int rowsPerTransaction) throws SQLException {
+        fill(scenario, events, scenario.payloadBytes, rowsPerTransaction, 10_000);
     }
 
     void fillOneAggregate(int events, int payloadBytes, int rowsPerTransaction) throws SQLException {
-        fill(events, payloadBytes, rowsPerTransaction, 1);
+        fill(Scenario.HELD, events, payloadBytes, rowsPerTransaction, 1);
     }
 
-    private void fill(int events, int payloadBytes, int rowsPerTransaction, int aggregates) throws SQLException {
+    private void fill(Scenario scenario, int events, int payloadBytes, int rowsPerTransaction, int aggregates)
+            throws SQLException {
         try (Connection connection = address.connect();
                 Statement statement = connection.createStatement();
                 PreparedStatement orders = connection.prepareStatement(
                         "INSERT INTO orders SELECT n - 1, json::jsonb FROM unnest(?) WITH ORDINALITY AS o (json, n)")) {
             statement.execute(
-                    "SET synchronous_commit = off; SET plan_cache_mode = force_generic_plan; CREATE TEMP TABLE orders (n int PRIMARY KEY, payload jsonb)");
+                    "SET synchronous_commit = off; SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off; CREATE TEMP TABLE orders (n int PRIMARY KEY, payload jsonb)");
             orders.setArray(
                     1,
                     connection.createArrayOf("text", Orders.ofSize(payloadBytes).toArray()));
             orders.execute();
-            statement.execute(
-                    """
+            statement.execute("""
                     DO $$ BEGIN
                         FOR head IN 1..%1$s BY %4$s LOOP
-                            %2$s SELECT 'order', i %% %5$s, 'OrderPlaced', (SELECT payload FROM orders WHERE n = i %% %3$s)
+                            %2$s SELECT '%6$s' || i %% %7$s, i %% %5$s, 'OrderPlaced', (SELECT payload FROM orders WHERE n = i %% %3$s)
                             FROM generate_series(head, least(head + %4$s - 1, %1$s)) i;
+                            %8$s
                             COMMIT;
                         END LOOP;
-                    END $$""".formatted(events, INSERT.formatted("outbox"), Orders.COUNT, rowsPerTransaction, aggregates));
+                    END $$""".formatted(
+                            events,
+                            INSERT.formatted("outbox"),
+                            Orders.COUNT,
+                            rowsPerTransaction,
+                            aggregates,
+                            scenario.shape.typePrefix(),
+                            scenario.shape.topics(),
+                            scenario == Scenario.DRAIN_BUSINESS ? BUSINESS_WRITES : ""));
         }
     }
 
@@ -87,6 +101,27 @@ record BenchDatabase(PostgresAddress address) {
         return "shard_" + shards + "_" + shard;
     }
 
+    /** As {@code 50_grants.sql} does. A connector writes receipts only for a registered slot. */
+    void register(String slot, String publication) throws SQLException {
+        execute("""
+                INSERT INTO outbox_slot (slot_name, publication_name, registered_lsn)
+                SELECT slot_name, '%s', confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = '%s'
+                """.formatted(publication, slot));
+    }
+
+    /** The mean CPU time of the running WAL senders; empty without one. */
+    OptionalDouble walSenderCpuMillis() throws SQLException {
+        return Arrays.stream(text("SELECT coalesce(string_agg(pid::text, ' '), '') FROM pg_stat_replication")
+                        .split(" "))
+                .filter(pid -> !pid.isEmpty())
+                .flatMap(pid ->
+                        ProcessHandle.of(Long.parseLong(pid))
+                                .flatMap(process -> process.info().totalCpuDuration())
+                                .stream())
+                .mapToLong(Duration::toMillis)
+                .average();
+    }
+
     /** Waits until the slot's reader has left. */
     void dropSlot(String slot) throws SQLException {
         execute("SET statement_timeout = '2min'", """
@@ -95,6 +130,7 @@ record BenchDatabase(PostgresAddress address) {
                         PERFORM pg_sleep(0.02);
                     END LOOP;
                     PERFORM pg_drop_replication_slot('%1$s');
+                    DELETE FROM outbox_slot WHERE slot_name = '%1$s';
                 END $$""".formatted(slot));
     }
 }

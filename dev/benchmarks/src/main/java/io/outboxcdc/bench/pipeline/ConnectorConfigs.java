@@ -37,6 +37,9 @@ final class ConnectorConfigs {
     private static final Pattern TUNING = Pattern.compile(
             "producer.override.*|max.batch.size|max.queue.size|poll.interval.ms|extended.headers.enabled|publication.name");
 
+    private static final int TUNED_BUFFER_BYTES = 64 << 20;
+    private static final int TUNED_MAX_BATCH_BYTES = 256 << 10;
+
     private final ObjectNode exactlyOnce;
     private final ObjectNode atLeastOnce;
 
@@ -55,7 +58,7 @@ final class ConnectorConfigs {
             case OURS -> shipped;
             case OURS_HOLD -> shipped.put("transforms.outbox.on.invalid.event", "hold");
             case STOCK_DEFAULT -> stock(shipped);
-            case STOCK_TUNED -> tuned(shipped);
+            case STOCK_TUNED -> tuned(shipped, scenario.shape);
             case RELAY, RAW_SLOT -> throw new IllegalArgumentException(publisher + " is not a connector");
         };
     }
@@ -76,12 +79,17 @@ final class ConnectorConfigs {
                 .put("transforms.outbox.table.fields.additional.placement", "event_type:header:eventType");
     }
 
-    private static ObjectNode tuned(ObjectNode shipped) {
+    private static ObjectNode tuned(ObjectNode shipped, Shape shape) {
         ObjectNode tuned = stock(shipped);
         shipped.properties().stream()
                 .filter(setting -> TUNING.matcher(setting.getKey()).matches())
                 .forEach(setting -> tuned.set(setting.getKey(), setting.getValue()));
-        return tuned.put("key.converter", STRINGS)
+        // The largest batches of which the buffer holds two for each partition.
+        int batchBytes =
+                Math.min(TUNED_MAX_BATCH_BYTES, Integer.highestOneBit(TUNED_BUFFER_BYTES / 2 / shape.partitions()));
+        return tuned.put("producer.override.buffer.memory", Integer.toString(TUNED_BUFFER_BYTES))
+                .put("producer.override.batch.size", Integer.toString(batchBytes))
+                .put("key.converter", STRINGS)
                 .put("value.converter", STRINGS)
                 .put("header.converter", STRINGS);
     }

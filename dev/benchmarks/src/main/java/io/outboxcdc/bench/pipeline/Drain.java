@@ -13,8 +13,9 @@ final class Drain {
 
     private Drain() {}
 
-    static Map<Figure, Double> measure(Trial trial) throws SQLException {
+    static Map<Figure, Double> measure(Trial trial, BenchCluster cluster) throws SQLException {
         NavigableMap<Long, Duration> cpuAt = new TreeMap<>();
+        Duration brokersBefore = cluster.cpu();
         trial.receive(
                 trial.backlog(),
                 id -> {},
@@ -28,6 +29,13 @@ final class Drain {
                     .getValue();
             figures.put(Figure.CPU_SECONDS_PER_MILLION, used.minus(before).toMillis() * 1000.0 / trial.backlog());
         });
+        figures.put(
+                Figure.BROKER_CPU_SECONDS_PER_MILLION,
+                cluster.cpu().minus(brokersBefore).toMillis() * 1000.0 / trial.backlog());
+        trial.database()
+                .walSenderCpuMillis()
+                .ifPresent(millis ->
+                        figures.put(Figure.WAL_SENDER_CPU_SECONDS_PER_MILLION, millis * 1000 / trial.backlog()));
         return figures;
     }
 }

@@ -4,8 +4,10 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -19,13 +21,28 @@ final class Latency {
 
     private Latency() {}
 
-    static Map<Figure, Double> measure(Trial trial, Scenario scenario, int seconds, ExecutorService threads)
+    /** Adds the cost to {@code cluster}, if there is one. */
+    static Map<Figure, Double> measure(
+            Trial trial, Scenario scenario, int seconds, ExecutorService threads, Optional<BenchCluster> cluster)
             throws SQLException, InterruptedException, ExecutionException {
         // The contender is streaming once its backlog has arrived.
         trial.receive(trial.backlog(), id -> {}, () -> {});
         // The first second, in which connections open, is not measured.
         int perSecond = scenario.transactionsPerSecond() * scenario.rowsPerTransaction;
         int events = perSecond * (1 + seconds);
+        if (cluster.isEmpty()) {
+            return time(trial, scenario, perSecond, events, threads);
+        }
+        try (ClusterCost cost = new ClusterCost(cluster.get(), scenario.shape)) {
+            Map<Figure, Double> figures = new EnumMap<>(time(trial, scenario, perSecond, events, threads));
+            figures.putAll(cost.after(events));
+            return figures;
+        }
+    }
+
+    private static Map<Figure, Double> time(
+            Trial trial, Scenario scenario, int perSecond, int events, ExecutorService threads)
+            throws SQLException, InterruptedException, ExecutionException {
         long[] committed = new long[events];
         long[] received = new long[events];
         List<String> payloads = Orders.ofSize(scenario.payloadBytes);
@@ -63,8 +80,9 @@ final class Latency {
                 LockSupport.parkNanos(
                         start + first * 1_000_000_000L / rows / scenario.transactionsPerSecond() - System.nanoTime());
                 for (int row = 0; row < rows; row++) {
-                    insert.setString(2 * row + 1, Integer.toString(first + row));
-                    insert.setString(2 * row + 2, payloads.get((first + row) % payloads.size()));
+                    insert.setString(3 * row + 1, scenario.shape.typeOf(first + row));
+                    insert.setString(3 * row + 2, Integer.toString(first + row));
+                    insert.setString(3 * row + 3, payloads.get((first + row) % payloads.size()));
                 }
                 insert.execute();
                 Arrays.fill(committed, first, first + rows, System.nanoTime());

@@ -5,16 +5,18 @@ import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackException;
 import io.outboxcdc.stack.StackOptions;
+import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.common.KafkaException;
 
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,6 +28,16 @@ public final class PipelineBenchmark {
 
     private static final Set<Scenario.Kind> READING_HEAP =
             Set.of(Scenario.Kind.MEMORY, Scenario.Kind.IDLE, Scenario.Kind.HELD);
+
+    /** The first drains have too few batches to compile the code that runs once for each, and leave new partitions unwritten. */
+    private static final Set<Scenario> WITH_OWN_WARM_UP = Set.of(
+            Scenario.LATENCY,
+            Scenario.AT_LEAST_ONCE_LATENCY,
+            Scenario.DRAIN_300P,
+            Scenario.DRAIN_1200P,
+            Scenario.CLUSTER_2MS_LATENCY,
+            Scenario.CLUSTER_2MS_300P,
+            Scenario.CLUSTER_AT_LEAST_ONCE);
 
     private final Plan plan;
     private final Testbed testbed;
@@ -39,28 +51,47 @@ public final class PipelineBenchmark {
             Testbed testbed,
             ExecutorService threads,
             Consumer<String> progress,
-            Consumer<PipelineReport> save) {
+            Consumer<PipelineReport> save,
+            PipelineReport report) {
         this.save = save;
         this.plan = plan;
         this.testbed = testbed;
         this.threads = threads;
         this.progress = progress;
-        report = new PipelineReport(plan);
+        this.report = report;
     }
 
     /**
-     * Starts a stack for the run, and passes the report so far to {@code save} after each trial. Throws {@link StackException} if a
+     * Starts a stack for each cluster size, and passes the report so far to {@code save} after each trial. Throws {@link StackException} if a
      * component fails, or a contender does not deliver its events.
      */
     public static PipelineReport run(
             Plan plan, StackOptions options, Consumer<String> progress, Consumer<PipelineReport> save)
             throws InterruptedException {
-        progress.accept("starting PostgreSQL, Kafka and Kafka Connect");
+        PipelineReport report = new PipelineReport(plan);
+        Map<Integer, List<Scenario>> byBrokers = plan.scenarios().stream()
+                .filter(plan::measures)
+                .sorted()
+                .collect(
+                        Collectors.groupingBy(scenario -> scenario.shape.brokers(), TreeMap::new, Collectors.toList()));
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                options.withJvms(JvmProfile.BENCHMARK), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
-            return new PipelineBenchmark(plan, new Testbed(pipeline.stack(), options.home()), threads, progress, save)
-                    .runScenarios();
+        try {
+            for (Map.Entry<Integer, List<Scenario>> group : byBrokers.entrySet()) {
+                progress.accept("starting PostgreSQL, Kafka and Kafka Connect");
+                try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
+                        stackOf(options, group.getKey()), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+                    new PipelineBenchmark(
+                                    plan,
+                                    new Testbed(pipeline.stack(), options.home()),
+                                    threads,
+                                    progress,
+                                    save,
+                                    report)
+                            .runScenarios(group.getValue());
+                }
+            }
+            save.accept(report);
+            return report;
         } catch (IOException | SQLException | ExecutionException | KafkaException e) {
             throw new StackException(
                     "The benchmark failed: " + e.getMessage() + ". Rerun with --work-folder to keep the logs.", e);
@@ -69,30 +100,47 @@ public final class PipelineBenchmark {
         }
     }
 
-    private PipelineReport runScenarios() throws SQLException, InterruptedException, ExecutionException, IOException {
+    static StackOptions stackOf(StackOptions given, int brokers) {
+        // Kafka's defaults. With the stack's short session, a busy machine would fence brokers.
+        StackOptions options = given.withJvms(JvmProfile.BENCHMARK)
+                .withBrokerSettings(
+                        Map.of("broker.session.timeout.ms", "9000", "broker.heartbeat.interval.ms", "2000"), Map.of());
+        if (brokers == 1) {
+            return options;
+        }
+        return options.workFolder()
+                .map(folder -> options.withWorkFolder(folder.resolve("cluster")))
+                .orElse(options)
+                .withSize(new StackSize(brokers, 1))
+                .withProxy();
+    }
+
+    private void runScenarios(List<Scenario> scenarios)
+            throws SQLException, InterruptedException, ExecutionException, IOException {
         boolean exactlyOnce = true;
         boolean warm = false;
-        for (Scenario scenario : new TreeSet<>(plan.scenarios())) {
+        for (Scenario scenario : scenarios) {
             if (scenario == Scenario.WRITER) {
                 compareTables();
             } else if (READING_HEAP.contains(scenario.kind)
                     && ModuleLayer.boot().findModule("jdk.attach").isEmpty()) {
                 progress.accept(scenario + ": skipped, because it needs a JDK");
-            } else if (!plan.order(scenario, 0).isEmpty()) {
+            } else {
+                boolean onCluster = scenario.shape.brokers() > 1;
                 if (exactlyOnce && !scenario.exactlyOnce()) {
                     progress.accept("restarting the worker without exactly-once");
                     testbed.disableExactlyOnce();
                     exactlyOnce = false;
-                    warmUp(Scenario.AT_LEAST_ONCE_DRAIN, plan.warmUps());
+                    if (!onCluster) {
+                        warmUp(Scenario.AT_LEAST_ONCE_DRAIN, plan.warmUps());
+                    }
                 } else if (!warm) {
-                    warmUp(Scenario.DRAIN_240B_X10, plan.warmUps());
+                    warmUp(onCluster ? Scenario.CLUSTER_2MS_3P : Scenario.DRAIN_240B_X10, plan.warmUps());
                 }
                 warm = true;
                 comparePublishers(scenario);
             }
         }
-        save.accept(report);
-        return report;
     }
 
     /** Contenders on the worker share most of their code, so only the first round has them all. */
@@ -112,10 +160,12 @@ public final class PipelineBenchmark {
     private void comparePublishers(Scenario scenario)
             throws SQLException, InterruptedException, ExecutionException, IOException {
         progress.accept(scenario + ": preparing");
-        if (scenario == Scenario.LATENCY || scenario == Scenario.AT_LEAST_ONCE_LATENCY) {
-            // A drain has too few batches to compile the code that runs once for each.
+        if (WITH_OWN_WARM_UP.contains(scenario)) {
             Publisher first = plan.order(scenario, 0).get(0);
-            show(scenario + " warm-up", first, measure(scenario, first, plan.seconds()));
+            show(
+                    scenario + " warm-up",
+                    first,
+                    measure(scenario, first, scenario.shape.brokers() > 1 ? 2 * plan.seconds() : plan.seconds()));
         }
         for (int round = 0; !plan.order(scenario, round).isEmpty(); round++) {
             for (Publisher publisher : plan.order(scenario, round)) {
@@ -128,9 +178,17 @@ public final class PipelineBenchmark {
             throws SQLException, InterruptedException, ExecutionException, IOException {
         try (Trial trial = testbed.start(publisher, scenario, plan.events(scenario))) {
             return switch (scenario.kind) {
-                case DRAIN -> Drain.measure(trial);
+                case DRAIN -> Drain.measure(trial, testbed.cluster());
                 case MEMORY -> LiveHeap.peakOfDrain(trial, threads);
-                case LATENCY -> Latency.measure(trial, scenario, latencySeconds, threads);
+                case LATENCY ->
+                    Latency.measure(
+                            trial,
+                            scenario,
+                            latencySeconds,
+                            threads,
+                            publisher == Publisher.RELAY || publisher == Publisher.RAW_SLOT
+                                    ? Optional.empty()
+                                    : Optional.of(testbed.cluster()));
                 case IDLE -> Idle.measure(trial, Duration.ofSeconds(plan.shortSeconds()));
                 case HELD -> new HeldAggregate(trial, testbed.connect(), progress).measure(plan.held());
                 case WRITER -> throw new IllegalArgumentException("The writer scenario has no publisher.");

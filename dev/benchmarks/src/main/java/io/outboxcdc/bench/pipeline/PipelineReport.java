@@ -20,7 +20,7 @@ import java.util.TreeMap;
 /** The samples of a run, with their medians, ranges and ratios to a baseline. */
 public final class PipelineReport {
 
-    private static final String ROW = "%-56s %9s %9s %9s %6s%n";
+    private static final String ROW = "%-68s %9s %9s %9s %6s%n";
 
     private final Plan plan;
     private final Map<Group, Map<String, List<Double>>> samples =

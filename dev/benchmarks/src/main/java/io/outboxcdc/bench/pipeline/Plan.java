@@ -45,22 +45,29 @@ public record Plan(
                 scenarios, publishers, rounds, otherRounds, Map.copyOf(limits), backlog, held, warmUps, seconds);
     }
 
+    public Plan withLengths(int backlogEvents, int latencySeconds) {
+        return new Plan(
+                scenarios, publishers, rounds, otherRounds, maxRounds, backlogEvents, held, warmUps, latencySeconds);
+    }
+
     int roundsOf(Scenario scenario, boolean hasTarget) {
         return Math.min(hasTarget ? rounds : otherRounds, maxRounds.getOrDefault(scenario, Integer.MAX_VALUE));
     }
 
     /** Whether a selected scenario has a selected contender. */
     public boolean measuresAnything() {
-        return scenarios.stream()
-                .anyMatch(scenario ->
-                        scenario == Scenario.WRITER || !order(scenario, 0).isEmpty());
+        return scenarios.stream().anyMatch(this::measures);
     }
 
-    /** The backlog that a trial starts with. A single event shows that the contender is streaming. */
+    boolean measures(Scenario scenario) {
+        return scenario == Scenario.WRITER || !order(scenario, 0).isEmpty();
+    }
+
+    /** The backlog that a trial starts with. One event per topic shows that the contender is streaming. */
     int events(Scenario scenario) {
         return switch (scenario.kind) {
             case DRAIN, MEMORY -> scenario.payloadBytes > 1000 ? backlog / 6 : backlog;
-            case LATENCY, IDLE, HELD, WRITER -> 1;
+            case LATENCY, IDLE, HELD, WRITER -> scenario.shape.topics();
         };
     }
 

@@ -9,6 +9,11 @@ import static io.outboxcdc.bench.pipeline.Publisher.STOCK_TUNED;
 /** The workloads, in the order in which they run. */
 public enum Scenario {
     DRAIN_240B_X10("drain-240b-x10", Kind.DRAIN, 240, 10),
+    DRAIN_30P("drain-30p", Kind.DRAIN, Shape.P30),
+    DRAIN_300P("drain-300p", Kind.DRAIN, Shape.P300),
+    /** Each transaction has one event, and inserts and updates a row of another table. */
+    DRAIN_BUSINESS("drain-business", Kind.DRAIN, 240, 1, Shape.P300),
+    DRAIN_1200P("drain-1200p", Kind.DRAIN, Shape.P1200),
     SHARDS_1("shards-1", Kind.DRAIN, 240, 10),
     SHARDS_2("shards-2", Kind.DRAIN, 240, 10),
     SHARDS_4("shards-4", Kind.DRAIN, 240, 10),
@@ -25,9 +30,19 @@ public enum Scenario {
     IDLE_20("idle-20", Kind.IDLE, 240, 1),
     IDLE_1("idle-1", Kind.IDLE, 240, 1),
     WRITER("writer", Kind.WRITER, 240, 1),
-    /** These come last, because they restart the worker. */
+    /** These come last on their stack, because they restart the worker. */
     AT_LEAST_ONCE_DRAIN("at-least-once-drain", Kind.DRAIN, 240, 10),
-    AT_LEAST_ONCE_LATENCY("at-least-once-latency", Kind.LATENCY, 240, 1);
+    AT_LEAST_ONCE_300P("at-least-once-300p", Kind.DRAIN, Shape.P300),
+    AT_LEAST_ONCE_LATENCY("at-least-once-latency", Kind.LATENCY, 240, 1),
+    /** The rest runs on a second stack. Large shapes come late, because idle partitions slow replication down. */
+    CLUSTER_2MS_3P("cluster-2ms-3p", Kind.DRAIN, Shape.P3.onCluster(2)),
+    CLUSTER_20MS_3P("cluster-20ms-3p", Kind.DRAIN, Shape.P3.onCluster(20)),
+    CLUSTER_2MS_LATENCY("cluster-2ms-latency", Kind.LATENCY, Shape.P30.onCluster(2)),
+    CLUSTER_20MS_LATENCY("cluster-20ms-latency", Kind.LATENCY, Shape.P30.onCluster(20)),
+    CLUSTER_2MS_300P("cluster-2ms-300p", Kind.DRAIN, Shape.P300.onCluster(2)),
+    CLUSTER_20MS_300P("cluster-20ms-300p", Kind.DRAIN, Shape.P300.onCluster(20)),
+    CLUSTER_300P_LATENCY("cluster-300p-latency", Kind.LATENCY, Shape.P300.onCluster(2)),
+    CLUSTER_AT_LEAST_ONCE("cluster-at-least-once", Kind.LATENCY, Shape.P300.onCluster(2));
 
     enum Kind {
         DRAIN,
@@ -41,9 +56,22 @@ public enum Scenario {
     final Kind kind;
     final int payloadBytes;
     final int rowsPerTransaction;
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of immutable values
+    final Shape shape;
+
     private final String label;
 
     Scenario(String label, Kind kind, int payloadBytes, int rowsPerTransaction) {
+        this(label, kind, payloadBytes, rowsPerTransaction, Shape.P3);
+    }
+
+    Scenario(String label, Kind kind, Shape shape) {
+        this(label, kind, 240, kind == Kind.DRAIN ? 10 : 1, shape);
+    }
+
+    Scenario(String label, Kind kind, int payloadBytes, int rowsPerTransaction, Shape shape) {
+        this.shape = shape;
         this.label = label;
         this.kind = kind;
         this.payloadBytes = payloadBytes;
@@ -54,11 +82,13 @@ public enum Scenario {
         return switch (this) {
             case DRAIN_240B_X10 -> true;
             case DRAIN_240B_X1, DRAIN_4KB_X1, DRAIN_4KB_X10, LATENCY -> publisher != OURS_HOLD;
+            case DRAIN_300P, CLUSTER_2MS_300P -> publisher != RAW_SLOT;
+            case AT_LEAST_ONCE_300P -> publisher != RELAY && publisher != RAW_SLOT;
             case MEMORY -> publisher != OURS_HOLD && publisher != RAW_SLOT;
             case SHARDS_1, SHARDS_2, SHARDS_4 -> publisher == OURS;
             case HELD -> publisher == OURS_HOLD;
             case WRITER -> false;
-            default -> publisher == OURS || publisher == STOCK_TUNED;
+            default -> publisher == OURS || publisher == STOCK_TUNED || publisher == Publisher.STOCK_DEFAULT;
         };
     }
 
@@ -68,13 +98,14 @@ public enum Scenario {
         return switch (this) {
             case DRAIN_240B_X10 -> compared || publisher == OURS_HOLD;
             case DRAIN_4KB_X10 -> compared || publisher == RELAY;
-            case LATENCY, IDLE_20 -> compared;
-            default -> false;
+            case LATENCY, IDLE_20, CLUSTER_2MS_LATENCY -> compared;
+            case DRAIN_300P -> compared || publisher == Publisher.STOCK_DEFAULT;
+            default -> compared && kind == Kind.DRAIN && !shape.equals(Shape.P3);
         };
     }
 
     boolean exactlyOnce() {
-        return this != AT_LEAST_ONCE_DRAIN && this != AT_LEAST_ONCE_LATENCY;
+        return !label.contains("at-least-once");
     }
 
     int shards() {
@@ -91,6 +122,9 @@ public enum Scenario {
 
     /** Of a latency scenario. */
     int transactionsPerSecond() {
+        if (shape.brokers() > 1) {
+            return 200;
+        }
         return this == LATENCY_10 ? 10 : 1000;
     }
 

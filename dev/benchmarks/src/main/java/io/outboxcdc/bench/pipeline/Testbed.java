@@ -7,10 +7,6 @@ import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackProcess;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.FeatureUpdate;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -21,7 +17,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
@@ -35,10 +30,11 @@ final class Testbed {
 
     private final LocalStack stack;
     private final ConnectorConfigs configs;
+    private final BenchCluster cluster;
     private final BenchDatabase database;
     private final BenchDatabase relayDatabase;
     private @Nullable StackProcess relay;
-    private List<Integer> backlogShape = List.of();
+    private List<Object> backlogShape = List.of();
     private int slots;
 
     Testbed(LocalStack stack, Path home) throws IOException, SQLException, InterruptedException, ExecutionException {
@@ -54,21 +50,17 @@ final class Testbed {
                 "ALTER SYSTEM SET max_connections = 200",
                 "ALTER SYSTEM SET max_wal_senders = 50",
                 "ALTER SYSTEM SET max_replication_slots = 50",
+                "CREATE TABLE purchase (id int PRIMARY KEY, status text, details jsonb)",
                 "CREATE PUBLICATION " + ConnectorConfigs.STOCK_PUBLICATION
                         + " FOR TABLE outbox WITH (publish = 'insert')");
         database.createShardPublications(Scenario.SHARDS_2.shards());
         database.createShardPublications(Scenario.SHARDS_4.shards());
         restart(stack.postgresProcess().orElseThrow());
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", stack.bootstrapServers()))) {
-            NewTopic topic = new NewTopic(BenchDatabase.TOPIC, 3, (short) 1)
-                    .configs(Map.of("segment.bytes", "134217728", "retention.bytes", "268435456"));
-            admin.createTopics(List.of(topic)).all().get();
-            // Kafka's default. The local broker starts with version 1.
-            FeatureUpdate two = new FeatureUpdate((short) 2, FeatureUpdate.UpgradeType.UPGRADE);
-            admin.updateFeatures(Map.of("transaction.version", two), new UpdateFeaturesOptions())
-                    .all()
-                    .get();
-        }
+        cluster = new BenchCluster(stack);
+    }
+
+    BenchCluster cluster() {
+        return cluster;
     }
 
     BenchDatabase database() {
@@ -95,20 +87,25 @@ final class Testbed {
 
     /** Writes the backlog that a trial starts with, unless the previous drain had the same. */
     void prepare(Scenario scenario, int events) throws SQLException {
-        List<Integer> shape = List.of(events, scenario.payloadBytes, scenario.rowsPerTransaction);
-        if (events > 1 && shape.equals(backlogShape)) {
+        List<Object> shape = List.of(
+                events, scenario.payloadBytes, scenario.rowsPerTransaction, scenario.shape.typePrefix(), scenario.kind);
+        // The other kinds write more events during the trial.
+        if ((scenario.kind == Scenario.Kind.DRAIN || scenario.kind == Scenario.Kind.MEMORY)
+                && shape.equals(backlogShape)) {
             return;
         }
         backlogShape = shape;
         database.dropSlot(TEMPLATE_SLOT);
         database.execute(
-                "TRUNCATE outbox, outbox_held",
+                "TRUNCATE outbox, outbox_held, purchase",
                 "SELECT pg_create_logical_replication_slot('" + TEMPLATE_SLOT + "', 'pgoutput')");
-        database.fill(events, scenario.payloadBytes, scenario.rowsPerTransaction);
+        database.fill(scenario, events, scenario.rowsPerTransaction);
         database.execute("CHECKPOINT");
     }
 
-    Trial start(Publisher publisher, Scenario scenario, int events) throws SQLException {
+    Trial start(Publisher publisher, Scenario scenario, int events)
+            throws SQLException, InterruptedException, ExecutionException {
+        cluster.apply(scenario.shape);
         if (publisher == Publisher.RELAY) {
             return startRelay(scenario, Math.min(events, MAX_RELAY_BACKLOG));
         }
@@ -129,11 +126,12 @@ final class Testbed {
             if (scenario.shards() > 1) {
                 config.put("publication.name", BenchDatabase.shardPublication(i, scenario.shards()));
             }
+            database.register(name, config.path("publication.name").asText());
             // Stopped at first, so that shards start together.
             connect().createStopped(name, config.toString());
             names.add(name);
         }
-        Feed feed = new TopicFeed(stack.bootstrapServers());
+        Feed feed = new TopicFeed(cluster, scenario.shape);
         names.forEach(connect()::resume);
         int delivered = events * scenario.connectors() / scenario.shards();
         return new Trial(feed, database, ProcessHandle.of(stack.connectProcess().pid()), delivered, () -> {
@@ -167,8 +165,8 @@ final class Testbed {
             relay = stack.startRelay(new PostgresAddress(
                     server.host(), server.port(), server.database(), "outbox_relay", stack.cdcPassword()));
         }
-        Feed feed = new TopicFeed(stack.bootstrapServers());
-        relayDatabase.fill(events, scenario.payloadBytes, events);
+        Feed feed = new TopicFeed(cluster, scenario.shape);
+        relayDatabase.fill(scenario, events, events);
         return new Trial(
                 feed,
                 relayDatabase,

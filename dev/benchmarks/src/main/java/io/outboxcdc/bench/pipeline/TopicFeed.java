@@ -1,22 +1,20 @@
 package io.outboxcdc.bench.pipeline;
 
-import io.outboxcdc.admin.internal.kafka.TopicFollower;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 
 import java.time.Duration;
-import java.util.Map;
 import java.util.function.IntConsumer;
 
-/** A {@code read_committed} consumer of the event topic, from its current end. */
+/** A {@code read_committed} consumer of the event topics, from their current end. */
 final class TopicFeed implements Feed {
 
-    private final TopicFollower follower;
+    private final KafkaConsumer<byte[], byte[]> follower;
     private long firstReadMillis = Long.MAX_VALUE;
 
-    TopicFeed(String bootstrapServers) {
-        follower = TopicFollower.of(
-                Map.of("bootstrap.servers", bootstrapServers, "fetch.max.wait.ms", "100"), BenchDatabase.TOPIC);
+    TopicFeed(BenchCluster cluster, Shape shape) {
+        follower = cluster.follow(shape.topicNames(), shape.partitionsPerTopic());
     }
 
     @Override

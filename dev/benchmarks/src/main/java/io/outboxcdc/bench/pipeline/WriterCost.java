@@ -63,8 +63,9 @@ final class WriterCost {
             long start = System.nanoTime();
             int rows = 0;
             for (; System.nanoTime() - start < time.toNanos(); rows++) {
-                insert.setString(1, Integer.toString(rows));
-                insert.setString(2, payloads.get(rows % payloads.size()));
+                insert.setString(1, "order");
+                insert.setString(2, Integer.toString(rows));
+                insert.setString(3, payloads.get(rows % payloads.size()));
                 insert.execute();
             }
             return rows * 1e9 / (System.nanoTime() - start);

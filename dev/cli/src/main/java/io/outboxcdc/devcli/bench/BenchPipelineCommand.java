@@ -29,7 +29,7 @@ import java.util.concurrent.Callable;
         name = "pipeline",
         description = {
             "Benchmarks this pipeline against stock Debezium on a temporary local stack: throughput, latency, CPU, memory and insert cost.",
-            "Takes over an hour on two cores, 4 GB of memory and 5 GB of disk. Run it on an idle machine."
+            "Takes about three hours on two cores, 8 GB of memory and 10 GB of disk. Run it on an idle machine."
         })
 final class BenchPipelineCommand implements Callable<Integer> {
 
@@ -79,6 +79,18 @@ final class BenchPipelineCommand implements Callable<Integer> {
             description = "Run only these: ${COMPLETION-CANDIDATES}.")
     private @Nullable Set<Publisher> contenders;
 
+    @Option(
+            names = "--backlog",
+            paramLabel = "EVENTS",
+            description = "Small events per drain (default: 150000, or 30000 with --quick).")
+    private @Nullable Integer backlog;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "Length of a latency trial (default: 30, or 2 with --quick).")
+    private @Nullable Integer seconds;
+
     @Option(names = "--work-folder", paramLabel = "DIR", description = "Keep data and logs here.")
     private @Nullable Path workFolder;
 
@@ -116,12 +128,18 @@ final class BenchPipelineCommand implements Callable<Integer> {
                     command,
                     "--contender " + publishers + " takes no part in --scenario " + selected + "; omit one option.");
         }
-        return plan;
+        return plan.withLengths(
+                checked("--backlog", Objects.requireNonNullElse(backlog, plan.backlog()), 100, 5_000_000),
+                checked("--seconds", Objects.requireNonNullElse(seconds, plan.seconds()), 1, 600));
     }
 
     private int checked(String option, int count) {
-        if (count < 1 || count > MAX_ROUNDS) {
-            throw UsageError.of(command, option + " is " + count + "; use 1 to " + MAX_ROUNDS + ".");
+        return checked(option, count, 1, MAX_ROUNDS);
+    }
+
+    private int checked(String option, int count, int min, int max) {
+        if (count < min || count > max) {
+            throw UsageError.of(command, option + " is " + count + "; use " + min + " to " + max + ".");
         }
         return count;
     }
