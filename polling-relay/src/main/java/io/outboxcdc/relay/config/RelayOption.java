@@ -69,7 +69,7 @@ public enum RelayOption {
     BATCH_ROWS(
             "batch.max.rows",
             ConfigDef.Type.INT,
-            500,
+            2000,
             Range.between(1, 2_000),
             "Maximum events per transaction. Batches shrink if their offset metadata would exceed 4096"
                     + " characters."),

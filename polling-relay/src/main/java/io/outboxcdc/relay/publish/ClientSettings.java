@@ -31,13 +31,15 @@ public record ClientSettings(Map<String, String> given) {
     private static final Map<String, String> DEFAULTS = Map.of(
             ProducerConfig.COMPRESSION_TYPE_CONFIG,
             "lz4",
-            // Each row can open a batch for its partition. The default buffer holds 1,024 of this size.
             ProducerConfig.BATCH_SIZE_CONFIG,
-            "32768",
+            "65536",
             ProducerConfig.MAX_REQUEST_SIZE_CONFIG,
             "1048576",
             ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,
             "10000");
+
+    /** Limits a shard to 256 open batches, each of which also has 128 kB of lz4 blocks. Suits only the default sizes. */
+    private static final String BUFFER_BYTES = "16777216";
 
     public ClientSettings {
         given = Map.copyOf(given);
@@ -55,6 +57,10 @@ public record ClientSettings(Map<String, String> given) {
 
     Map<String, Object> producer(String transactionalId) {
         Map<String, Object> settings = new TreeMap<>(DEFAULTS);
+        if (!given.containsKey(ProducerConfig.MAX_REQUEST_SIZE_CONFIG)
+                && !given.containsKey(ProducerConfig.BATCH_SIZE_CONFIG)) {
+            settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, BUFFER_BYTES);
+        }
         settings.putAll(given);
         settings.putAll(FIXED);
         settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);

@@ -9,10 +9,13 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * One owner's Kafka session for a shard. Creating it fences all earlier sessions, so the last {@link BatchNote} cannot
@@ -62,7 +65,18 @@ public final class Publication implements AutoCloseable {
      * @throws KafkaException on any other failure, after which the outcome is unknown
      */
     public Map<Integer, Exception> publish(List<ProducerRecord<byte[], byte[]>> records, BatchNote note) {
-        return producer.publish(records, Map.of(position, new OffsetAndMetadata(0, note.text())), group);
+        // Topic by topic, so that few batches are open at once. The sort is stable, which keeps each partition's order.
+        List<Integer> order = IntStream.range(0, records.size())
+                .boxed()
+                .sorted(Comparator.comparing(index -> records.get(index).topic()))
+                .toList();
+        Map<Integer, Exception> refused = new TreeMap<>();
+        producer.publish(
+                        order.stream().map(records::get).toList(),
+                        Map.of(position, new OffsetAndMetadata(0, note.text())),
+                        group)
+                .forEach((sent, error) -> refused.put(order.get(sent), error));
+        return refused;
     }
 
     @Override
