@@ -55,7 +55,7 @@ spec:
     producer.override.compression.type: lz4
     producer.override.linger.ms: 50
     producer.override.batch.size: 131072
-    producer.override.buffer.memory: 16777216
+    producer.override.buffer.memory: 67108864
     producer.override.max.request.size: 1048576
     producer.override.transaction.timeout.ms: 15000
     topic.creation.default.replication.factor: -1

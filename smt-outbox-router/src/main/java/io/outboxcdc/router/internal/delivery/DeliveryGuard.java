@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +37,7 @@ public final class DeliveryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryGuard.class);
     private static final int ADMIN_TIMEOUT_MILLIS = 10_000;
     private static final long RELEASE_MILLIS = 250;
+    private static final Set<DeliveryGuard> OF_WORKER = ConcurrentHashMap.newKeySet();
 
     private final PendingWrites pending = new PendingWrites();
     private final Admin admin;
@@ -66,7 +68,11 @@ public final class DeliveryGuard {
         catalog = new KafkaTopicCatalog(admin);
         BatchLimit batchLimit = new BatchLimit(config.getInt(ProducerConfig.BATCH_SIZE_CONFIG), catalog);
         producer = new GuardedProducer(
-                original, pending, batchLimit, PartitionGrouping.of(config, connector, catalog), offsetsTopic);
+                original,
+                pending,
+                batchLimit,
+                PartitionGrouping.of(config, connector, catalog, OF_WORKER::size),
+                offsetsTopic);
         // With fewer acks, an acknowledged record can be past the end that Kafka reports.
         losses = Set.of("all", "-1").contains(config.getString(ProducerConfig.ACKS_CONFIG))
                 ? Optional.of(new LossDetector(new KafkaLogs(admin, settings)))
@@ -96,6 +102,7 @@ public final class DeliveryGuard {
             WorkerTaskAccess worker = WorkerTaskAccess.of(task, context);
             Optional<String> offsetsTopic = worker.transactionalOffsetsTopic();
             guard = new DeliveryGuard(worker.producer(), worker.producerConfig(), settings, offsetsTopic, disabled);
+            OF_WORKER.add(guard);
             guard.watch(offsetsTopic);
             OutputLimits limits = new OutputLimits(
                     // The producer rejects a record that exceeds either.
@@ -197,6 +204,7 @@ public final class DeliveryGuard {
         offsetsTopic.ifPresent(topic -> watchdog.execute(() -> OffsetsCompaction.enable(admin, topic)));
         if (transactional) {
             watchdog.execute(() -> BrokerDefects.warn(admin));
+            watchdog.scheduleWithFixedDelay(() -> producer.turns().readCluster(admin), 0, 5, TimeUnit.MINUTES);
         } else {
             watchdog.scheduleWithFixedDelay(
                     producer::releaseIfIdle, RELEASE_MILLIS, RELEASE_MILLIS, TimeUnit.MILLISECONDS);
@@ -208,6 +216,7 @@ public final class DeliveryGuard {
     }
 
     private void close() {
+        OF_WORKER.remove(this);
         TopicCatalog.unbind();
         watchdog.shutdownNow();
         admin.close(Duration.ZERO);

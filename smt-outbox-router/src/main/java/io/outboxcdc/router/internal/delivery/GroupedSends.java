@@ -11,33 +11,46 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 
 /**
- * Collects the records of a poll where {@link PartitionGrouping} calls for it, and sends them partition by partition. A record that
- * is never sent is never acknowledged, so Connect stores no offset past it. Any thread may release the records.
+ * Collects the records of a poll where {@link PartitionGrouping} or {@link BrokerTurns} calls for it, and sends them partition by
+ * partition. A record that is never sent is never acknowledged, so Connect stores no offset past it. Any thread may release the records.
  */
 final class GroupedSends {
 
     /** Bounds the memory of a connector whose polls have no byte limit. */
     private static final long MAX_BYTES = 8 << 20;
 
+    /** A larger transaction gains more from writing to all brokers at once. */
+    private static final int MAX_RECORDS_IN_TURNS = 256;
+
     private record Send(ProducerRecord<byte[], byte[]> record, Callback callback) {}
 
     private final PartitionGrouping grouping;
     private final BiFunction<ProducerRecord<byte[], byte[]>, Callback, Future<RecordMetadata>> producer;
     private final Map<TopicPartition, List<Send>> groups = new LinkedHashMap<>();
+    private final BrokerTurns turns;
+    private final Optional<SendRounds> rounds;
+    private long recordsSinceOffset;
     private long bytes;
     private boolean growing;
     private volatile @Nullable Throwable failure;
 
+    /** {@code rounds} is empty without transactions, where the task never waits for Kafka. */
     GroupedSends(
             PartitionGrouping grouping,
+            BrokerTurns turns,
+            Optional<SendRounds> rounds,
             BiFunction<ProducerRecord<byte[], byte[]>, Callback, Future<RecordMetadata>> producer) {
         this.grouping = grouping;
         this.producer = producer;
+        this.turns = turns;
+        this.rounds = rounds;
     }
 
     synchronized Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
@@ -45,7 +58,9 @@ final class GroupedSends {
         if (grouping.update(record.topic()) || bytes > MAX_BYTES) {
             release();
         }
-        if (!grouping.isNeeded()) {
+        recordsSinceOffset++;
+        if (!grouping.isNeeded() && !takesTurns()) {
+            release();
             return producer.apply(record, callback);
         }
         CompletableFuture<RecordMetadata> result = new CompletableFuture<>();
@@ -67,31 +82,63 @@ final class GroupedSends {
 
     /** Sends what was collected. After a failure it always throws, so that neither a later record nor a commit passes the unsent ones. */
     synchronized void release() {
-        sendAll();
+        sendAll(Optional.empty());
+        throwIfFailed();
+    }
+
+    /** As {@link #release}, at the end of a transaction. */
+    synchronized void releaseBefore(ProducerRecord<byte[], byte[]> offset) {
+        sendAll(takesTurns() ? Optional.of(offset) : Optional.empty());
+        recordsSinceOffset = 0;
         throwIfFailed();
     }
 
     /** For a timer, because a task that pauses, stops or waits does not poll. The task's next call throws any failure. */
     synchronized void releaseIfIdle() {
         if (!growing) {
-            sendAll();
+            sendAll(Optional.empty());
         }
         growing = false;
     }
 
-    @SuppressWarnings({"FutureReturnValueIgnored", "ReturnValueIgnored"}) // the callback gets the outcome
-    private void sendAll() {
+    private boolean takesTurns() {
+        return recordsSinceOffset <= MAX_RECORDS_IN_TURNS && turns.areQuicker() && grouping.isAllowed();
+    }
+
+    private void sendAll(Optional<ProducerRecord<byte[], byte[]>> inTurnsBefore) {
+        if (groups.isEmpty()) {
+            return;
+        }
         try {
-            for (List<Send> group : groups.values()) {
-                for (int i = 0; i < group.size() && failure == null; i++) {
-                    producer.apply(group.get(i).record, group.get(i).callback);
+            List<List<TopicPartition>> plan = plan(inTurnsBefore);
+            for (int round = 0; round < plan.size() && failure == null; round++) {
+                if (round > 0) {
+                    // Also frees the buffer. A send that blocks on it would wait for linger.ms.
+                    rounds.ifPresent(SendRounds::finishRound);
                 }
+                plan.get(round).forEach(this::sendGroup);
             }
         } catch (RuntimeException | Error e) {
             fail(e);
         }
         groups.clear();
         bytes = 0;
+    }
+
+    private List<List<TopicPartition>> plan(Optional<ProducerRecord<byte[], byte[]>> inTurnsBefore) {
+        List<TopicPartition> partitions = List.copyOf(groups.keySet());
+        return inTurnsBefore.isPresent() && partitions.size() <= grouping.maxBatches()
+                ? rounds.orElseThrow().byBroker(partitions, inTurnsBefore.get())
+                : SendRounds.ofAtMost(grouping.maxBatches(), partitions);
+    }
+
+    @SuppressWarnings({"FutureReturnValueIgnored", "ReturnValueIgnored"}) // the callback gets the outcome
+    private void sendGroup(TopicPartition partition) {
+        for (Send send : Objects.requireNonNull(groups.get(partition))) {
+            if (failure == null) {
+                producer.apply(send.record, send.callback);
+            }
+        }
     }
 
     private void fail(Throwable cause) {

@@ -50,6 +50,7 @@ final class GuardedProducer {
     private final Producer<byte[], byte[]> producer;
     private final PendingWrites pending;
     private final BatchLimit batchLimit;
+    private final BrokerTurns turns = new BrokerTurns();
     private final GroupedSends grouped;
     private final Optional<String> offsetsTopic;
     private volatile @Nullable DeliveryException stall;
@@ -68,7 +69,8 @@ final class GuardedProducer {
         this.pending = pending;
         this.batchLimit = batchLimit;
         this.offsetsTopic = offsetsTopic;
-        grouped = new GroupedSends(grouping, this::dispatch);
+        grouped = new GroupedSends(
+                grouping, turns, offsetsTopic.map(topic -> new SendRounds(producer, pending)), this::dispatch);
     }
 
     /** A dynamic proxy, because the methods of {@link Producer} differ between Kafka versions. */
@@ -96,13 +98,18 @@ final class GuardedProducer {
         beforeCommit = action;
     }
 
-    /** Sends the rest of the previous poll. */
+    /** Sends the rest of the previous poll, and paces transactions. */
     void beforePoll() {
         try {
             grouped.release();
         } finally {
             throwIfStalled();
         }
+        turns.awaitMarkers();
+    }
+
+    BrokerTurns turns() {
+        return turns;
     }
 
     void releaseIfIdle() {
@@ -146,7 +153,7 @@ final class GuardedProducer {
     private Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
         // An offset is one small record, and the connector may lack the ACL to read that topic's limit.
         if (isOffset(record)) {
-            grouped.release();
+            grouped.releaseBefore(record);
             return dispatch(record, callback);
         }
         if (batchLimit.startsNewBatch(record)) {
@@ -195,7 +202,10 @@ final class GuardedProducer {
             throwIfStalled();
             // These records would overtake the lost ones.
             Optional.ofNullable(losses).ifPresent(LossDetector::throwIfLost);
-            return forward(method, arguments);
+            long start = System.nanoTime();
+            Object result = forward(method, arguments);
+            turns.committed(System.nanoTime() - start);
+            return result;
         } finally {
             write.finish();
         }

@@ -10,6 +10,8 @@ import org.apache.kafka.common.utils.Utils;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Decides when records are sent partition by partition. The producer reserves a whole {@code batch.size} of its {@code buffer.memory}
@@ -18,32 +20,44 @@ import java.util.Map;
  */
 final class PartitionGrouping {
 
+    /** The tasks of a worker share this part of the heap for their open batches. */
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory() / 6;
+
+    /** An open lz4 batch has two blocks, which {@code buffer.memory} does not count. */
+    private static final int COMPRESSOR_BYTES = 128 << 10;
+
+    private static final int MIN_BATCHES = 32;
+    private static final long NEVER = Long.MAX_VALUE;
+
     private final TopicCatalog catalog;
-    private final long maxUngrouped;
+    private final LongSupplier maxBatches;
     private final Map<String, Integer> counts = new HashMap<>();
     private long partitions;
 
-    PartitionGrouping(TopicCatalog catalog, long maxUngrouped) {
+    PartitionGrouping(TopicCatalog catalog, LongSupplier maxBatches) {
         this.catalog = catalog;
-        this.maxUngrouped = maxUngrouped;
+        this.maxBatches = maxBatches;
     }
 
     static PartitionGrouping never() {
-        return new PartitionGrouping(new TopicCatalog(), Long.MAX_VALUE);
+        return new PartitionGrouping(new TopicCatalog(), () -> NEVER);
     }
 
     /** Never groups if a record's partition cannot be predicted, or if Connect would continue after a failed send. */
-    static PartitionGrouping of(AbstractConfig producer, Map<String, String> connector, TopicCatalog catalog) {
+    static PartitionGrouping of(
+            AbstractConfig producer, Map<String, String> connector, TopicCatalog catalog, IntSupplier tasks) {
         if (producer.getClass(ProducerConfig.PARTITIONER_CLASS_CONFIG) != null
                 || producer.getBoolean(ProducerConfig.PARTITIONER_IGNORE_KEYS_CONFIG)
                 || !producer.getList(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG).isEmpty()
                 || String.valueOf(connector.get("errors.tolerance")).strip().equalsIgnoreCase("all")) {
             return never();
         }
-        long batches = producer.getLong(ProducerConfig.BUFFER_MEMORY_CONFIG)
-                / Math.max(1, producer.getInt(ProducerConfig.BATCH_SIZE_CONFIG));
-        // A busy partition has one batch in flight while the next one fills.
-        return new PartitionGrouping(catalog, batches / 2);
+        long batchBytes = Math.max(1, producer.getInt(ProducerConfig.BATCH_SIZE_CONFIG));
+        // One batch is left for the offset.
+        long inBuffer = Math.max(1, producer.getLong(ProducerConfig.BUFFER_MEMORY_CONFIG) / batchBytes - 1);
+        long inHeap = HEAP_BYTES / (batchBytes + COMPRESSOR_BYTES);
+        return new PartitionGrouping(
+                catalog, () -> Math.min(inBuffer, Math.max(MIN_BATCHES, inHeap / Math.max(1, tasks.getAsInt()))));
     }
 
     /** Notes the topic's partition count, and returns whether it has changed, which moves keys to other groups. */
@@ -59,18 +73,30 @@ final class PartitionGrouping {
         return known != 0;
     }
 
+    boolean isAllowed() {
+        return maxBatches() != NEVER;
+    }
+
+    /** A busy partition has one batch in flight while the next one fills. */
     boolean isNeeded() {
-        return partitions > maxUngrouped;
+        return partitions > maxBatches() / 2;
+    }
+
+    /** How many batches the producer may have open. */
+    long maxBatches() {
+        return maxBatches.getAsLong();
     }
 
     /** Predicts the producer's choice. A stale count makes batches smaller, but a key still has one group. */
     TopicPartition groupOf(ProducerRecord<byte[], byte[]> record) {
-        int position = 0;
+        return new TopicPartition(record.topic(), positionOf(record) % counts.getOrDefault(record.topic(), 1));
+    }
+
+    /** The record's partition is this number modulo the partition count. */
+    static int positionOf(ProducerRecord<byte[], byte[]> record) {
         if (record.partition() != null) {
-            position = record.partition();
-        } else if (record.key() != null) {
-            position = Utils.toPositive(Utils.murmur2(record.key()));
+            return record.partition();
         }
-        return new TopicPartition(record.topic(), position % counts.getOrDefault(record.topic(), 1));
+        return record.key() == null ? 0 : Utils.toPositive(Utils.murmur2(record.key()));
     }
 }

@@ -14,6 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +41,11 @@ public final class KafkaTopicCatalog extends TopicCatalog {
     /** For which topics exist: Connect creates one right after its first record is routed. */
     private static final Duration EXISTENCE_TTL = Duration.ofSeconds(1);
 
+    /** A task with more topics than this probably writes their siblings too. */
+    private static final int TOPICS_BEFORE_PREFETCH = 3;
+
+    private static final int MAX_PREFETCHED = 200;
+
     private record Cached<T>(T value, long expiresNanos) {
 
         Cached(T value, Duration ttl) {
@@ -62,6 +68,7 @@ public final class KafkaTopicCatalog extends TopicCatalog {
     private final Admin admin;
     private final Map<String, Cached<TopicLimits>> limits = new ConcurrentHashMap<>();
     private Cached<Set<String>> names = new Cached<>(Set.of(), Duration.ZERO);
+    private final Map<String, Cached<Request>> prefetched = new HashMap<>();
     private long refreshedNanos = System.nanoTime();
     private volatile boolean warned;
     private volatile boolean denied;
@@ -105,7 +112,7 @@ public final class KafkaTopicCatalog extends TopicCatalog {
     public TopicLimits limits(String topic) {
         Cached<TopicLimits> cached = limits.get(topic);
         if (cached == null) {
-            return freshLimits(topic);
+            return firstLimits(topic);
         }
         if (!cached.expired()) {
             return cached.value;
@@ -123,7 +130,36 @@ public final class KafkaTopicCatalog extends TopicCatalog {
         return lastKnown(topic);
     }
 
+    /** A backlog over many topics would otherwise spend its first transaction on one lookup after another. */
+    private TopicLimits firstLimits(String topic) {
+        prefetched.values().removeIf(Cached::expired);
+        if (limits.size() >= TOPICS_BEFORE_PREFETCH && !prefetched.containsKey(topic)) {
+            prefetchSiblings(topic);
+        }
+        Cached<Request> early = prefetched.remove(topic);
+        if (early == null) {
+            return freshLimits(topic);
+        }
+        limits.put(topic, updated(TopicLimits.UNKNOWN, early.value));
+        return lastKnown(topic);
+    }
+
+    /** An answer, or a denial, counts only once the task writes that topic. */
+    private void prefetchSiblings(String topic) {
+        String prefix = topic.substring(0, topic.lastIndexOf('.') + 1);
+        if (prefix.isEmpty() || !names.value.contains(topic)) {
+            return;
+        }
+        List<String> siblings = names.value.stream()
+                .filter(name -> name.startsWith(prefix) && !limits.containsKey(name))
+                .toList();
+        if (siblings.size() <= MAX_PREFETCHED) {
+            request(siblings).forEach(request -> prefetched.put(request.topic, new Cached<>(request, EXISTENCE_TTL)));
+        }
+    }
+
     private void forgetMissingTopics() {
+        prefetched.values().removeIf(Cached::expired);
         limits.values().removeIf(cached -> cached.expired() && cached.value.equals(TopicLimits.UNKNOWN));
     }
 

@@ -10,6 +10,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class GroupedSendsTest {
 
     private int partitions = 12;
+    private long maxBatches = 20;
+    private final List<String> calls = new ArrayList<>();
     private final TopicCatalog catalog = new TopicCatalog() {
         @Override
         public TopicLimits limits(String topic) {
@@ -49,7 +53,21 @@ class GroupedSendsTest {
                         callback.onCompletion(null, new RecordTooLargeException());
                         return new CompletableFuture<>();
                     }
+                    calls.add(record.topic());
                     return super.send(record, callback);
+                }
+
+                @Override
+                public synchronized void flush() {
+                    calls.add("|");
+                    super.flush();
+                }
+
+                /** A topic's name is as long as its leader's id. */
+                @Override
+                public List<PartitionInfo> partitionsFor(String topic) {
+                    return List.of(new PartitionInfo(
+                            topic, 0, new Node(topic.length(), "unused", 1), new Node[0], new Node[0]));
                 }
             };
     private final List<ProducerRecord<byte[], byte[]>> written = new ArrayList<>();
@@ -57,7 +75,7 @@ class GroupedSendsTest {
             kafka,
             new PendingWrites(),
             new BatchLimit(16_384, catalog),
-            new PartitionGrouping(catalog, 10),
+            new PartitionGrouping(catalog, () -> maxBatches),
             Optional.of("offsets"));
     private final Producer<byte[], byte[]> producer = guarded.proxy(() -> {});
 
@@ -90,6 +108,9 @@ class GroupedSendsTest {
         for (int i = 0; i < 2000; i++) {
             if (i % 50 == 0) {
                 partitions = List.of(3, 12, 17, Integer.MAX_VALUE).get(random.nextInt(4));
+            }
+            if (i % 70 == 0) {
+                maxBatches = random.nextInt(1, 50);
             }
             send("events", random.nextInt(20), 1);
         }
@@ -155,7 +176,7 @@ class GroupedSendsTest {
         "partitioner.class, org.apache.kafka.clients.producer.RoundRobinPartitioner, false"
     })
     void groupsOnlyWhereThatIsNeededAndSafe(String setting, String value, boolean grouped) {
-        partitions = 300;
+        partitions = 70;
         Map<String, Object> settings = new HashMap<>(Map.of(
                 "bootstrap.servers",
                 "unused:1",
@@ -167,11 +188,50 @@ class GroupedSendsTest {
                 "262144"));
         settings.put(setting, value);
         PartitionGrouping grouping =
-                PartitionGrouping.of(new ProducerConfig(settings), Map.of(setting, value), catalog);
+                PartitionGrouping.of(new ProducerConfig(settings), Map.of(setting, value), catalog, () -> 1);
 
         grouping.update("events");
 
         assertThat(grouping.isNeeded()).isEqualTo(grouped);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, 2, 5, a b | cc | similar offsets",
+        "3, 2, 25, similar a cc b offsets",
+        "3, 1, 5, similar a cc b offsets",
+        "1, 2, 5, similar a cc b offsets"
+    })
+    void nearBrokersThatWouldCollideTakeTurns(int brokers, int version, long commitMillis, String expected) {
+        partitions = 1;
+        guarded.turns().cluster(brokers, version);
+        guarded.turns().committed(commitMillis * 1_000_000);
+
+        List.of("similar", "a", "cc", "b", "offsets").forEach(topic -> send(topic, 1, 1));
+
+        assertThat(String.join(" ", calls)).isEqualTo(expected);
+    }
+
+    @Test
+    void aTransactionThatOutgrowsTurnsKeepsItsOrder() {
+        partitions = 1;
+        guarded.turns().cluster(3, 2);
+        guarded.turns().committed(1);
+
+        for (int i = 0; i < 1000; i++) {
+            send("events", i, 1);
+        }
+
+        assertThat(kafka.history()).isEqualTo(written);
+    }
+
+    @Test
+    void theProducerIsFlushedBeforeItRunsOutOfBatches() {
+        maxBatches = 2;
+
+        List.of("a", "b", "c", "a", "d", "e", "offsets").forEach(topic -> send(topic, 1, 1));
+
+        assertThat(String.join(" ", calls)).isEqualTo("a a b | c d | e offsets");
     }
 
     private void begin() {
