@@ -54,7 +54,7 @@ final class WorkerReview {
                     "database\\.server\\.(name|id)|(database|schema)\\.history\\..*")
             .asMatchPredicate();
 
-    /** Debezium's lists of names that prefix settings of their own. */
+    /** Debezium settings that list aliases, each of which is the prefix of further settings. */
     private static final List<String> PREFIX_LISTS = List.of("converters", "post.processors");
 
     private static final String TYPE = ".type";
@@ -116,7 +116,7 @@ final class WorkerReview {
                 .toList();
     }
 
-    /** The connector blames the host's name for every connection that fails. */
+    /** The connector reports every connection failure as an error in the host name. */
     private static String remedy(String setting, String error) {
         return error.contains("authentication failed")
                 ? "Correct database.user or database.password, or what the worker puts in their place."

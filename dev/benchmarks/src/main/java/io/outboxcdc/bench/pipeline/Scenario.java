@@ -120,7 +120,7 @@ public enum Scenario {
         return this == IDLE_20 ? 20 : shards();
     }
 
-    /** Of a latency scenario. */
+    /** The transaction rate of a latency scenario. */
     int transactionsPerSecond() {
         if (shape.brokers() > 1) {
             return 200;
