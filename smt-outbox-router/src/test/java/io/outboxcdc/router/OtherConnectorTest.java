@@ -59,6 +59,8 @@ class OtherConnectorTest {
         public String get() {
             assertThat(new StockTaskLink().createActions(null, null, new OtherConfig()))
                     .isEmpty();
+            assertThat(new BinlogReconnectGuard().createActions(null, null, new OtherConfig()))
+                    .isEmpty();
             return RouterUnderTest.with()
                     .route(aRow().with("payload", "x".repeat(2_000_000)))
                     .topic();

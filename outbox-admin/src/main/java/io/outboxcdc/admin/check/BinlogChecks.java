@@ -3,7 +3,7 @@ package io.outboxcdc.admin.check;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
 
-/** Checks a MySQL or MariaDB connector's snapshot, and its conflicts with deployed connectors. */
+/** Checks a MySQL or MariaDB connector's reconnect guard and snapshot, and its conflicts with deployed connectors. */
 final class BinlogChecks {
 
     static final String COPY = "Copy the setting from connector-configs/mysql/outbox-connector.json.";
@@ -13,6 +13,13 @@ final class BinlogChecks {
     private BinlogChecks() {}
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
+        if (pipeline.settings().list("converters").stream()
+                .noneMatch(alias -> pipeline.settings().plugin(alias + ".type").equals("BinlogReconnectGuard"))) {
+            out.warn(
+                    "converters",
+                    "no BinlogReconnectGuard in converters: a pause or an outage can lose the rest of a transaction",
+                    COPY);
+        }
         for (Router router : pipeline.routers()) {
             if (pipeline.takesSnapshot() && router.dropsSnapshot()) {
                 String key = router.setting("snapshot.events");

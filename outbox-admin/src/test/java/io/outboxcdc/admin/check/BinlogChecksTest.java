@@ -25,6 +25,7 @@ class BinlogChecksTest {
         "transforms.outbox.on.invalid.event, hold, ERROR",
         "inconsistent.schema.handling.mode, warn, ERROR",
         "event.deserialization.failure.handling.mode, skip, ERROR",
+        "converters, other, WARNING",
         "errors.tolerance, all, ERROR",
         "heartbeat.interval.ms, 0, WARNING",
         "value.converter.schema.registry.url, http://localhost, WARNING"

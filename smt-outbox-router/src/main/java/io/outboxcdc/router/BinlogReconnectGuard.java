@@ -1,0 +1,87 @@
+package io.outboxcdc.router;
+
+import io.debezium.config.CommonConnectorConfig;
+import io.debezium.pipeline.ChangeEventSourceCoordinator;
+import io.debezium.pipeline.ErrorHandler;
+import io.debezium.pipeline.EventDispatcher;
+import io.debezium.pipeline.signal.actions.SignalAction;
+import io.debezium.pipeline.signal.actions.SignalActionProvider;
+import io.debezium.pipeline.spi.Partition;
+import io.debezium.spi.converter.CustomConverter;
+import io.debezium.spi.converter.RelationalColumn;
+import io.debezium.spi.schema.DataCollectionId;
+import io.outboxcdc.router.internal.PrivateFields;
+import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.errors.ConnectException;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Restarts a MySQL or MariaDB task from its stored offset when the binlog client reconnects, as it does after a pause or an outage.
+ * The client would resume at its own position. On MariaDB it takes a SAVEPOINT for a commit, and skips the rest of that transaction.
+ *
+ * <p>List this class in the connector's {@code converters}. It converts nothing, but Debezium then refuses to start without this jar
+ * in its folder. As a provider of signal actions, it gets access to the task before streaming starts.
+ */
+public final class BinlogReconnectGuard
+        implements CustomConverter<SchemaBuilder, RelationalColumn>, SignalActionProvider {
+
+    private static final String LISTENER = "com.github.shyiko.mysql.binlog.BinaryLogClient$LifecycleListener";
+
+    /** Called by Debezium. */
+    public BinlogReconnectGuard() {}
+
+    @Override
+    public void configure(Properties options) {}
+
+    @Override
+    public void converterFor(RelationalColumn column, ConverterRegistration<SchemaBuilder> registration) {}
+
+    @Override
+    @SuppressWarnings("deprecation") // nothing else has the converters' settings
+    public <P extends Partition> Map<String, SignalAction<P>> createActions(
+            EventDispatcher<P, ? extends DataCollectionId> dispatcher,
+            ChangeEventSourceCoordinator<P, ?> coordinator,
+            CommonConnectorConfig config) {
+        if (config.getConfig().asMap().values().stream()
+                .anyMatch(
+                        value -> String.valueOf(value).strip().equals(getClass().getName()))) {
+            try {
+                watch(PrivateFields.read(coordinator, "streamingSource", "client"), (ErrorHandler)
+                        PrivateFields.read(coordinator, "errorHandler"));
+            } catch (ReflectiveOperationException | IllegalStateException e) {
+                throw new ConnectException(
+                        "BinlogReconnectGuard cannot reach the binlog client. Use the MySQL or MariaDB connector of Debezium 3.7.",
+                        e);
+            }
+        }
+        return Map.of();
+    }
+
+    /** Waits for the reconnect instead of the disconnect, because a task cannot start while its database is down. */
+    private static void watch(Object client, ErrorHandler errors) throws ReflectiveOperationException {
+        List<?> eventListeners = (List<?>) PrivateFields.read(client, "eventListeners");
+        AtomicBoolean connected = new AtomicBoolean();
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (method.getName().equals("onConnect") && connected.getAndSet(true)) {
+                // No event of the new connection may advance the offset.
+                eventListeners.clear();
+                // Debezium retries after an IOException.
+                errors.setProducerThrowable(
+                        new IOException("The binlog client reconnected. The task restarts from its stored offset."));
+            }
+            return method.getDeclaringClass() == Object.class ? method.invoke(connected, arguments) : null;
+        };
+        ClassLoader loader = client.getClass().getClassLoader();
+        Class<?> listener = loader.loadClass(LISTENER);
+        client.getClass()
+                .getMethod("registerLifecycleListener", listener)
+                .invoke(client, Proxy.newProxyInstance(loader, new Class<?>[] {listener}, handler));
+    }
+}
