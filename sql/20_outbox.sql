@@ -279,6 +279,15 @@ $ownership$;
 
 CALL public.outbox_adopt(ARRAY['public.outbox_slot', 'public.outbox_slot_log'], ARRAY['public.outbox_lock()']);
 
+-- A recovery resets registered_at. Where one ran before this column existed, no row counts as older than the pipeline.
+ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS first_registered_at timestamptz;
+ALTER TABLE public.outbox_slot ALTER first_registered_at SET DEFAULT now();
+UPDATE public.outbox_slot r SET first_registered_at = CASE WHEN EXISTS (
+        SELECT FROM public.outbox_slot_log l
+        WHERE l.slot_name = r.slot_name AND action IN ('recreate', 'replay') AND logged_at < registered_at)
+    THEN '-infinity' ELSE registered_at END
+WHERE first_registered_at IS NULL;
+
 -- Report other roles' privileges on the outbox. They are not revoked, because an application may depend on them.
 DO $grantees$
 DECLARE
@@ -306,6 +315,8 @@ COMMENT ON TABLE public.outbox_slot IS
     'Replication slots that read the outbox. No partition is dropped before each of them has confirmed past it.';
 COMMENT ON COLUMN public.outbox_slot.owes_events IS
     'true: the slot skipped or lost events, and a replay is pending. Retention is suspended until then.';
+COMMENT ON COLUMN public.outbox_slot.first_registered_at IS
+    'When the first slot of this pipeline was registered. A recovery treats every later row that Kafka lacks as a gap.';
 COMMENT ON COLUMN public.outbox_slot.transactions IS
     'Transactions decoded since counted_since, as of the last maintenance run. A decrease means a recreated slot.';
 COMMENT ON COLUMN public.outbox_slot.unread_lsn IS

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.it.ConnectorVariant;
 import io.outboxcdc.operations.slot.OlderRows;
+import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,42 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
         assertThat(rehearse(shop, Map.of()).older().map(OlderRows::count)).contains(1L);
         assertThat(Recovery.recover(shop, Instant.EPOCH)).isEqualTo(2);
         assertThat(rehearse(shop, Map.of()).older()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"current", "not upgraded", "upgraded"})
+    void aRowThatAnEarlierSlotHadToDeliverIsAGap(String schema) throws SQLException {
+        database.apply();
+        if (!schema.equals("current")) {
+            database.run("ALTER TABLE outbox_slot DROP COLUMN IF EXISTS first_registered_at");
+        }
+        database.run(
+                INSERT + "VALUES ('order', 'a', '0', '{}')",
+                "INSERT INTO outbox_slot_log (action, slot_name, lost) VALUES ('recreate', 'outbox', 'no event')");
+        try (Connection connection = database.connect()) {
+            new SlotDatabase(connection, "outbox").register("outbox");
+        }
+        if (schema.equals("upgraded")) {
+            database.apply();
+        }
+
+        SlotReplay.Rehearsal plan = rehearse(database, Map.of());
+
+        assertThat(plan.events()).isOne();
+        assertThat(plan.older()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"outbox_1_of_2, false", "billing, true"})
+    void aNewSlotInheritsOnlyFromAShardOfItsPipeline(String earlier, boolean older) throws SQLException {
+        database.apply();
+        database.run(
+                INSERT + "VALUES ('order', 'a', '0', '{}')",
+                "UPDATE outbox_slot SET slot_name = '" + earlier + "'",
+                "BEGIN; SET LOCAL outbox.slot_name = 'outbox';" + Sql.script("50_grants.sql") + "COMMIT");
+
+        assertThat(database.query("SELECT slot_name FROM outbox_slot")).containsExactlyInAnyOrder(earlier, "outbox");
+        assertThat(rehearse(database, Map.of()).older().isPresent()).isEqualTo(older);
     }
 
     /** Kafka has the events with the payload 1. */

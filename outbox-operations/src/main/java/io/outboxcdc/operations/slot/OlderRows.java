@@ -1,7 +1,6 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.operations.replay.ReplayQueue;
 
 import java.sql.SQLException;
@@ -9,7 +8,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Rows to replay that are older than the slot's registration. Another publisher may have delivered them, or Kafka may have lost them,
+ * Rows to replay that are older than the pipeline's first slot. Another publisher may have delivered them, or Kafka may have lost them,
  * and only an operator can tell which.
  */
 public record OlderRows(long count, Instant registeredAt) {
@@ -18,8 +17,7 @@ public record OlderRows(long count, Instant registeredAt) {
             "restored IS NOT TRUE AND committed < %s AND NOT EXISTS (SELECT FROM pg_temp.arrived WHERE id = %s.id)";
 
     static Optional<OlderRows> in(ReplayQueue queue, SlotRegistry registry) throws SQLException {
-        Optional<Instant> registered =
-                registry.read().stream().map(SlotRegistration::at).min(Instant::compareTo);
+        Optional<Instant> registered = registry.firstRegistered();
         if (registered.isEmpty()) {
             return Optional.empty();
         }
@@ -29,7 +27,7 @@ public record OlderRows(long count, Instant registeredAt) {
 
     public String message() {
         return count
-                + " rows without a record are older than the slot's registration. They were lost, or published in another way."
+                + " rows without a record are older than the pipeline's first slot. They were lost, or published in another way."
                 + " If consumers do not need them, pass --since=" + registeredAt + " --accept-loss.";
     }
 }
