@@ -62,8 +62,11 @@ BEGIN
                       HINT = 'Apply 40_slot.sql first. Events written before the slot exists are never published.';
         END IF;
 
-        INSERT INTO public.outbox_slot AS registered (slot_name, publication_name, registered_lsn)
-        VALUES (slot, publication, existing.confirmed_flush_lsn)
+        -- A new shard takes over the rows of the pipeline's earlier slots.
+        INSERT INTO public.outbox_slot AS registered (slot_name, publication_name, registered_lsn, first_registered_at)
+        SELECT slot, publication, existing.confirmed_flush_lsn, coalesce(min(first_registered_at), now())
+        FROM public.outbox_slot
+        WHERE regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') = regexp_replace(slot, '_[0-9]+_of_[0-9]+$', '')
         ON CONFLICT (slot_name) DO UPDATE SET publication_name = excluded.publication_name
             WHERE registered.publication_name <> excluded.publication_name;
     END LOOP;
