@@ -247,6 +247,7 @@ class ModuleArrowsTest {
         String[] comparison = {
             "io.outboxcdc.operations",
             "..operations.audit",
+            "..operations.checkpoint",
             "..operations.verify",
             "..operations.table",
             "..operations.topic"

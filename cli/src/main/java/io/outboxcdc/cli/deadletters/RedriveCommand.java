@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.deadletters;
 
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.cli.arguments.FullOption;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.report.DeliveryReport;
 import io.outboxcdc.operations.redrive.Corrections;
@@ -47,6 +48,9 @@ final class RedriveCommand extends LetterCommand {
 
     @Mixin
     private LetterSelection selection = new LetterSelection();
+
+    @Mixin
+    private FullOption full = new FullOption();
 
     @Option(
             names = "--set",
@@ -106,7 +110,7 @@ final class RedriveCommand extends LetterCommand {
             throws SQLException, InterruptedException {
         List<String> slots =
                 List.of(slot == null ? Shard.of(source.outbox().slot()).base() : slot);
-        RedrivePlan plan = redrive.plan(slots);
+        RedrivePlan plan = redrive.plan(slots, full.isSet(), output::say);
         long planned = plan.count(RedriveOutcome.REDRIVE);
         long delivered = plan.count(RedriveOutcome.DELIVERED);
         output.put("planned", planned);

@@ -2,6 +2,7 @@ package io.outboxcdc.cli.find;
 
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.FullOption;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
@@ -59,6 +60,9 @@ public final class FindCommand implements Callable<Integer> {
     @Mixin
     private CommandOutput output = new CommandOutput();
 
+    @Mixin
+    private FullOption full = new FullOption();
+
     @Option(
             names = "--grace",
             paramLabel = "DURATION",
@@ -103,6 +107,6 @@ public final class FindCommand implements Callable<Integer> {
                 kafka.client(),
                 topics.topics(outbox.connector()),
                 grace);
-        return new Verification(options, new ProgressLog(command.commandLine().getErr()), trace).run();
+        return new Verification(options, new ProgressLog(command.commandLine().getErr()), trace, full.isSet()).run();
     }
 }

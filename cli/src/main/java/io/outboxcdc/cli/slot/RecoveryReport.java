@@ -3,6 +3,7 @@ package io.outboxcdc.cli.slot;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.slot.OlderRows;
 import io.outboxcdc.operations.slot.RecoveryFacts;
@@ -51,6 +52,13 @@ record RecoveryReport(CommandOutput output) {
             output.put("other_slots", rehearsal.otherSlots());
             output.put("possible_losses", plan.losses());
         });
+    }
+
+    void checkpoint(Checkpoints used) {
+        if (!used.isEmpty()) {
+            output.say(used.note());
+            output.put("checkpoint", used.time().toString());
+        }
     }
 
     /** Returns the exit code. */

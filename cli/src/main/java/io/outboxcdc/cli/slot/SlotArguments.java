@@ -7,13 +7,13 @@ import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.slot.Loss;
+import io.outboxcdc.operations.slot.RecoveryKafka;
 import io.outboxcdc.operations.slot.SlotChange;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotPreconditions;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.verify.CannotVerifyException;
-import io.outboxcdc.operations.verify.PublishedIds;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -71,7 +71,7 @@ final class SlotArguments {
 
     /** Prepares to read the topics of these tables. */
     interface Kafka {
-        PublishedIds publishedIds(OutboxTables tables, Connection connection) throws SQLException;
+        RecoveryKafka of(OutboxTables tables);
     }
 
     /** For an operation without a replay. */
@@ -80,7 +80,7 @@ final class SlotArguments {
     }
 
     /** Prints the plan, applies it if confirmed, and returns the exit code. */
-    int run(Function<SlotContext, SlotOperation> request, Optional<Kafka> publishedIds, Duration maxWritePause)
+    int run(Function<SlotContext, SlotOperation> request, Optional<Kafka> kafka, Duration maxWritePause)
             throws InterruptedException {
         checkConfirmation();
         DatabaseAddress address = database.address();
@@ -100,11 +100,9 @@ final class SlotArguments {
             Optional<SlotChange.PlannedReplay> replay = Optional.empty();
             if (plan.operation() instanceof SlotOperation.Recreate recreate
                     && recreate.replaySince().isPresent()) {
-                Optional<PublishedIds> published = publishedIds.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(publishedIds.get().publishedIds(tables, connection));
-                replay = Optional.of(
-                        change.planReplay(plan, recreate.replaySince().get(), published, maxWritePause));
+
+                replay = Optional.of(change.planReplay(
+                        plan, recreate.replaySince().get(), kafka.map(each -> each.of(tables)), maxWritePause));
                 report.replay(replay.get().rehearsal(), replay.get().topics(), maxWritePause);
                 tables.connector()
                         .filter(Pipeline::takesSnapshot)

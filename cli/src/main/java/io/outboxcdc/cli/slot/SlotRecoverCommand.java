@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.FullOption;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.TimeOption;
 import io.outboxcdc.cli.arguments.TopicArguments;
@@ -86,6 +87,9 @@ final class SlotRecoverCommand implements Callable<Integer> {
     @Mixin
     private CommandOutput output = new CommandOutput();
 
+    @Mixin
+    private FullOption full = new FullOption();
+
     @Option(
             names = "--since",
             paramLabel = "TIME",
@@ -139,7 +143,12 @@ final class SlotRecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         RecoveryOptions options = new RecoveryOptions(
-                Optional.ofNullable(since), acceptLoss, Optional.ofNullable(removed), writePause.limit(), watch);
+                Optional.ofNullable(since),
+                acceptLoss,
+                Optional.ofNullable(removed),
+                writePause.limit(),
+                watch,
+                full.isSet());
         checkWatchOptions();
         DatabaseAddress address = database.address();
         Properties client = kafka.client();
@@ -162,6 +171,7 @@ final class SlotRecoverCommand implements Callable<Integer> {
         RecoveryReport report = new RecoveryReport(output);
         SlotChange.refuse(planner.target().slot(), plan.blockers());
         report.plan(planner.target(), planned);
+        report.checkpoint(planner.checkpoints());
         if (plan.action() == RecoveryPlan.Action.NONE) {
             return output.finish("nothing-to-do", 0);
         }
@@ -186,6 +196,9 @@ final class SlotRecoverCommand implements Callable<Integer> {
         }
         VerifyReport findings = new VerifyReport();
         VerifyResult result = planner.verify(findings);
+        if (!plan.action().replays()) {
+            report.checkpoint(planner.checkpoints());
+        }
         recovery.undoneResume().ifPresent(output::say);
         return report.verified(planner.target(), replay, result, findings);
     }

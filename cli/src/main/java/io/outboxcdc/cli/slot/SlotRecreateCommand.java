@@ -4,8 +4,8 @@ import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.slot.RecoveryKafka;
 import io.outboxcdc.operations.slot.SlotOperation;
-import io.outboxcdc.operations.verify.PublishedIds;
 import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,10 +57,10 @@ final class SlotRecreateCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         SlotOperation operation =
                 new SlotOperation.Recreate(Optional.ofNullable(replaySince).map(this::time));
-        return arguments.run(context -> operation, publishedIds(), writePause.limit());
+        return arguments.run(context -> operation, kafkaIfGiven(), writePause.limit());
     }
 
-    private Optional<SlotArguments.Kafka> publishedIds() {
+    private Optional<SlotArguments.Kafka> kafkaIfGiven() {
         if (replaySince == null
                 && Stream.of("--bootstrap-servers", "--kafka-config")
                         .anyMatch(command.commandLine().getParseResult()::hasMatchedOption)) {
@@ -71,8 +71,7 @@ final class SlotRecreateCommand implements Callable<Integer> {
         }
         Properties client = kafka.client();
         ProgressLog progress = new ProgressLog(command.commandLine().getErr());
-        return Optional.of((tables, connection) ->
-                new PublishedIds(client, tables.narrow(connection, topics.topics(tables.connector())), progress));
+        return Optional.of(tables -> new RecoveryKafka(client, topics.topics(tables.connector()), progress));
     }
 
     private Instant time(String text) {

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.verify;
 
+import io.outboxcdc.cli.arguments.FullOption;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
@@ -53,6 +54,9 @@ public final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private VerifyArguments arguments = new VerifyArguments();
 
+    @Mixin
+    private FullOption full = new FullOption();
+
     @Option(
             names = "--json",
             paramLabel = "FILE",
@@ -95,7 +99,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private VerifyResult verify(VerifyOptions options, ProgressLog progress, FindingSink sink)
             throws InterruptedException {
-        return new Verification(options, progress, sink)
+        return new Verification(options, progress, sink, full.isSet())
                 .run(options.tables().connector().isPresent() ? arguments.divergences() : List.of())
                 .mapNotes(CommandOutput.hints(command)::complete);
     }

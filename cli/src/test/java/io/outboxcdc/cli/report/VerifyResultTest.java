@@ -70,7 +70,8 @@ class VerifyResultTest {
                         new OrderSource.None(),
                         true,
                         List.of(),
-                        0)))
+                        0,
+                        false)))
                 .contains("need a replay")
                 .doesNotContain("may still be on the way");
     }
@@ -96,6 +97,7 @@ class VerifyResultTest {
                 new OrderSource.None(),
                 complete,
                 List.of(),
-                0);
+                0,
+                false);
     }
 }

@@ -2,7 +2,7 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
-import io.outboxcdc.operations.verify.TopicLog;
+import io.outboxcdc.operations.topic.TopicLog;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;

@@ -7,11 +7,10 @@ import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.sql.internal.task.RoutingDigest;
 
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -81,8 +80,7 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
 
     /** A digest of what decides whether, where and how often a row is published. */
     UUID routing() {
-        return UUID.nameUUIDFromBytes(
-                (RoutingDigest.of(pipeline.settings().raw()) + " " + ids()).getBytes(StandardCharsets.UTF_8));
+        return Checkpoints.routing(pipeline, tables);
     }
 
     long bytes(Connection connection) throws SQLException {

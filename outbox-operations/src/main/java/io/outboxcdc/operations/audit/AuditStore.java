@@ -3,6 +3,7 @@ package io.outboxcdc.operations.audit;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.checkpoint.LogPositions;
 
 import java.sql.Connection;
 import java.sql.SQLException;

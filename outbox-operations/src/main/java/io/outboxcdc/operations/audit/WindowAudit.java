@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.audit;
 
-import io.outboxcdc.operations.verify.TopicLog;
+import io.outboxcdc.operations.checkpoint.LogPositions;
+import io.outboxcdc.operations.topic.TopicLog;
 import io.outboxcdc.operations.verify.VerifyOptions;
 import io.outboxcdc.operations.verify.WindowComparison;
 import io.outboxcdc.operations.verify.WindowComparison.Rows;

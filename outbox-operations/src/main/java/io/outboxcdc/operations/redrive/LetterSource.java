@@ -8,6 +8,8 @@ import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.topic.TopicLog;
+import io.outboxcdc.operations.verify.KafkaTopicLog;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -42,6 +44,10 @@ public record LetterSource(
     public String scope() {
         return "of " + tableIds().stream().map(TableId::toString).collect(Collectors.joining(", ")) + " in "
                 + String.join(", ", topics.deadLetters());
+    }
+
+    TopicLog log() {
+        return new KafkaTopicLog(kafka, topics);
     }
 
     long execute(String sql, Object... values) throws SQLException {

@@ -2,23 +2,28 @@ package io.outboxcdc.operations.redrive;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.kafka.RecordText;
-import io.outboxcdc.admin.kafka.TopicScanner;
+import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.Router;
+import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.topic.EventId;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.operations.topic.RecordTable;
+import io.outboxcdc.operations.topic.RecordTable.Field;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -29,16 +34,19 @@ record PublishedEvents(LetterSource source) {
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
     private static final int FILTER_BITS = 1 << 26;
 
-    /** Only a UUID identifies an event across topics. */
-    private static final String DELIVERED = """
-            UPDATE plan SET facts = facts || '{IN_TOPIC}' FROM sent
-            WHERE sent.id = plan.event AND (sent.is_uuid OR sent.record_key = plan.record_key AND EXISTS (
-                SELECT FROM route WHERE (target, aggregate_type) = (plan.target, plan.aggregate_type) AND topic IN ('', sent.topic)));
-            UPDATE history SET published = true FROM plan WHERE 'IN_TOPIC' = ANY (facts) AND (plan.target, plan.event) = (history.target, history.event)""";
+    /** Events that reached their topic in another way, such as a manual reinsert. Only a UUID identifies an event across topics. */
+    static final String DELIVERED = """
+            number IN (
+                SELECT number FROM plan JOIN sent ON sent.id = plan.event
+                WHERE sent.is_uuid OR sent.record_key = plan.record_key AND EXISTS (
+                    SELECT FROM route WHERE (target, aggregate_type) = (plan.target, plan.aggregate_type) AND topic IN ('', sent.topic)))""";
+
+    static final String HAS_ROUTE =
+            "EXISTS (SELECT FROM route WHERE (target, aggregate_type) = (plan.target, plan.aggregate_type))";
 
     /** Rows also cover events that are still in the slot. An update changes a row's commit order, but not its creation time. */
-    private static final String LATER_ROWS = """
-            UPDATE plan SET facts = facts || '{OVERTAKEN}' WHERE number IN (
+    static final String LATER_ROWS = """
+            number IN (
                 SELECT number FROM plan JOIN (
                     SELECT aggregate_type, aggregate_id, max(origin) FILTER (WHERE published) AS origin,
                         max(rank) FILTER (WHERE origin IS NULL) AS rank, max(written) FILTER (WHERE origin IS NULL) AS written
@@ -48,7 +56,7 @@ record PublishedEvents(LetterSource source) {
 
     /** Records also cover deleted rows. Where neither capture times nor rows tell the order, the other event counts as later. */
     private static final String LATER_RECORDS = """
-            UPDATE plan SET facts = facts || '{OVERTAKEN}' WHERE number IN (
+            number IN (
                 SELECT number FROM plan JOIN route USING (target, aggregate_type) JOIN (
                     SELECT topic, record_key, max(origin) AS origin, max(sent.millis) FILTER (WHERE origin IS NULL) AS millis,
                         max(sent.millis) FILTER (WHERE origin IS NULL AND neighbour.id IS NULL) AS millis_without_row
@@ -64,7 +72,7 @@ record PublishedEvents(LetterSource source) {
     }
 
     /** Fills {@code route} with the topics of the planned events, and {@code sent} with the records that may share an id or key with one. */
-    void load() throws SQLException {
+    void load(Checkpoints start) throws SQLException {
         Set<String> routes = loadRoutes();
         BitSet filter = idsAndKeys();
         long since = Sql.number(source.connection(), "SELECT min(millis) FROM plan") - CLOCK_SKEW.toMillis();
@@ -74,40 +82,45 @@ record PublishedEvents(LetterSource source) {
                 .filter(topic ->
                         names.origin() != EventTopics.Origin.ANY || routes.contains(topic) || routes.contains(""))
                 .toList();
-        source.execute(
-                "CREATE TEMPORARY TABLE sent (topic text, record_key text, id text, is_uuid boolean, millis bigint, replayed boolean)");
         boolean timed = hasCaptureTimes();
-        AtomicLong read = new AtomicLong();
-        for (TopicScanner.Range range : source.kafka().ranges(topics)) {
-            source.kafka().read(timed ? source.kafka().since(range, since) : range, records -> {
-                List<List<Object>> rows = new ArrayList<>();
-                for (ConsumerRecord<?, ?> record : records) {
-                    String id = HeaderText.of(record.headers(), HeaderText.ID).orElse("");
-                    if (filter.get(bit(id)) || filter.get(bit(key(record)))) {
-                        rows.add(List.of(
-                                record.topic(),
-                                key(record),
-                                id,
-                                EventId.parse(id).isPresent(),
-                                timed ? record.timestamp() : Long.MAX_VALUE,
-                                record.headers().lastHeader(HeaderText.REPLAY) != null));
-                    }
-                }
-                source.insert("INSERT INTO sent VALUES (?, ?, ?, ?, ?, ?)", rows);
-                source.progress().say(read.addAndGet(records.size()) + " published events checked");
-            });
+        Map<TopicPartition, Long> offsets = start.isEmpty() ? Map.of() : start.starts();
+        List<Range> ranges = source.kafka().ranges(topics).stream()
+                .map(range -> range.from(offsets.getOrDefault(range.partition(), 0L)))
+                .toList();
+        RecordTable sent = new RecordTable(
+                source.connection(),
+                "sent",
+                List.of(
+                        Field.of("topic", "text", ConsumerRecord::topic),
+                        Field.of("record_key", "text", PublishedEvents::key),
+                        Field.of("id", "text", PublishedEvents::id),
+                        Field.of(
+                                "is_uuid",
+                                "boolean",
+                                record -> EventId.parse(id(record)).isPresent()),
+                        Field.of("millis", "bigint", record -> timed ? record.timestamp() : Long.MAX_VALUE),
+                        Field.of(
+                                "replayed",
+                                "boolean",
+                                record -> record.headers().lastHeader(HeaderText.REPLAY) != null)));
+        sent.createIfAbsent();
+        // One partition at a time, because this reader keeps the payloads of a fetch.
+        for (Range range : timed ? source.log().since(ranges, Instant.ofEpochMilli(since)) : ranges) {
+            sent.load(
+                    source.log(),
+                    List.of(range),
+                    record -> filter.get(bit(id(record))) || filter.get(bit(key(record))),
+                    read -> source.progress().say(read + " published events checked in " + range.partition()));
         }
         source.execute("ANALYZE sent, route");
     }
 
-    /** Marks events that reached their topic in another way, such as a manual reinsert. */
-    void markDelivered() throws SQLException {
-        source.execute(DELIVERED);
+    String laterRecords() {
+        return LATER_RECORDS.formatted(hasCaptureTimes());
     }
 
-    void markOutOfOrder() throws SQLException {
-        source.execute(LATER_ROWS);
-        source.execute(LATER_RECORDS.formatted(hasCaptureTimes()));
+    private static String id(ConsumerRecord<?, ?> record) {
+        return HeaderText.of(record.headers(), HeaderText.ID).orElse("");
     }
 
     /** With a timestamp column, a record's time says nothing about when it was published. */

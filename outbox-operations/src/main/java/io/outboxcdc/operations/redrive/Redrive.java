@@ -4,6 +4,7 @@ import io.outboxcdc.admin.catalog.ShardReader;
 import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.replay.ReplayPlan;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrigins;
@@ -56,14 +57,19 @@ public final class Redrive {
         return letters.load(selection, planner::body);
     }
 
-    /** Plans the redrive of a selection that is not empty. */
-    public RedrivePlan plan(List<String> slots) throws SQLException {
+    /** Plans the redrive of a selection that is not empty. {@code full} ignores the audit's checkpoints. */
+    public RedrivePlan plan(List<String> slots, boolean full, Consumer<String> notes)
+            throws SQLException, InterruptedException {
         options.corrections().validate(source);
         List<String> lost = new ShardReader(source.connection()).lostSlots(slots);
         if (!lost.isEmpty() && !source.tables().stream().allMatch(Corrections::isRelayed)) {
             throw new OperationException(ReplayPlan.undeliverable("redrive", lost));
         }
-        planner.build();
+        Checkpoints start =
+                planner.build(full ? Checkpoints.NONE : Checkpoints.read(source.connection(), source.tables(), slots));
+        if (!start.isEmpty()) {
+            notes.accept(start.note());
+        }
         return planner.summary();
     }
 

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.deadletter.DeadLetterJournal;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.redrive.RedrivePlan.Fact;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
@@ -85,7 +86,8 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
                 : "";
     }
 
-    void build() throws SQLException {
+    /** Returns the checkpoints before the first letter, from the last of which Kafka was read. */
+    Checkpoints build(Checkpoints candidates) throws SQLException, InterruptedException {
         StringBuilder resolved = new StringBuilder();
         for (MappedTable table : source.tables()) {
             DeadLetterJournal journal = DeadLetterJournal.of(source.connection(), table.id());
@@ -98,22 +100,30 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
         source.execute(CREATE);
         findRows();
         PublishedEvents published = new PublishedEvents(source);
-        published.load();
-        published.markDelivered();
+
+        Checkpoints start = candidates
+                .beforeOffset(
+                        source.topics().deadLetters(), Sql.number(source.connection(), "SELECT min(origin) FROM plan"))
+                .validIn(source.log(), source.topics());
+        published.load(start);
+        mark(Fact.IN_TOPIC, PublishedEvents.DELIVERED);
+        source.execute(
+                "UPDATE history SET published = true FROM plan WHERE 'IN_TOPIC' = ANY (facts) AND (plan.target, plan.event) = (history.target, history.event)");
         if (!new OtherPipelines(source).slots().isEmpty()) {
             mark(Fact.SHARED, "'IN_TOPIC' = ANY (facts)");
         }
-        mark(
-                Fact.UNROUTABLE,
-                "event_id = '' OR aggregate_id !~ '[^[:space:]]' OR NOT EXISTS (SELECT FROM route WHERE (target, aggregate_type) = (plan.target, plan.aggregate_type))");
+        mark(Fact.UNROUTABLE, "event_id = '' OR aggregate_id !~ '[^[:space:]]' OR NOT " + PublishedEvents.HAS_ROUTE);
+
         mark(Fact.ROW_DELETED, "entry IS NULL");
         mark(Fact.PARTIAL_LETTER, "entry IS NULL AND body IS NULL");
         if (!options.outOfOrder()) {
-            published.markOutOfOrder();
+            mark(Fact.OVERTAKEN, PublishedEvents.LATER_ROWS);
+            mark(Fact.OVERTAKEN, published.laterRecords());
             mark(Fact.FOLLOWERS_HELD, HeldLetters.of(source).holdsItsAggregate());
         }
         decide();
         source.execute("CREATE INDEX ON plan (number); ANALYZE plan");
+        return start;
     }
 
     /** Returns the number of events that meet the condition. */
@@ -185,8 +195,7 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
 
     private String isLetter(MappedTable table) {
         if (options.corrections().of(table, ColumnRole.ID).isEmpty()) {
-            return "%s IN (SELECT event_id FROM plan WHERE event_id <> '' AND target = %s)"
-                    .formatted(table.idText(), target(table));
+            return table.idAmong("SELECT event_id FROM plan WHERE event_id <> '' AND target = " + target(table));
         }
         return IDENTIFYING.stream()
                 .filter(role -> options.corrections().of(table, role).isEmpty())

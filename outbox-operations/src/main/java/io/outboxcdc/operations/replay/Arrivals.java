@@ -12,6 +12,9 @@ import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.operations.topic.RecordTable;
+import io.outboxcdc.operations.topic.RecordTable.Field;
+import io.outboxcdc.operations.verify.KafkaTopicLog;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -31,7 +34,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Finds out what becomes of reinserted rows in Kafka. If Kafka cannot be read, the operation continues with a warning. Not thread-safe. */
 public final class Arrivals implements AutoCloseable {
@@ -45,8 +47,11 @@ public final class Arrivals implements AutoCloseable {
                 count(*) FILTER (WHERE events + letters = 0 AND %s) FROM awaited""";
 
     private static final String ADD = """
-            UPDATE awaited SET %1$s = %1$s + seen.count
-            FROM (SELECT id, count(*) FROM unnest(?::text[]) AS id GROUP BY id) AS seen WHERE seen.id = awaited.id""";
+            UPDATE awaited SET events = events + new_events, letters = letters + new_letters
+            FROM (SELECT id, count(*) FILTER (WHERE NOT letter) AS new_events, count(*) FILTER (WHERE letter) AS new_letters
+                FROM polled GROUP BY id) AS seen
+            WHERE seen.id = awaited.id;
+            TRUNCATE polled""";
 
     private static final String ANY_DELIVERING =
             "SELECT bool_or(active AND confirmed_flush_lsn < ?::pg_lsn) IS NOT FALSE FROM pg_replication_slots WHERE slot_name = ANY (?)";
@@ -157,23 +162,22 @@ public final class Arrivals implements AutoCloseable {
 
     private Counts count(TopicScanner kafka, Predicate<ConsumerRecord<?, ?>> isOurs, String held) throws SQLException {
         List<TopicScanner.Range> ranges = ranges(kafka);
-        kafka.read(ranges, records -> {
-            add("letters", records.stream().filter(topics::isDeadLetter));
-            add("events", records.stream().filter(record -> !topics.isDeadLetter(record) && isOurs.test(record)));
-        });
+        new RecordTable(
+                        connection,
+                        "polled",
+                        List.of(Field.header("id", HeaderText.ID), Field.of("letter", "boolean", topics::isDeadLetter)))
+                .load(
+                        new KafkaTopicLog(kafka, topics),
+                        ranges,
+                        isOurs.or(topics::isDeadLetter).and(RecordTable::hasRowId),
+                        read -> {});
+        Sql.execute(connection, ADD);
         ranges.forEach(range -> next.put(range.partition(), range.end()));
         return Sql.first(
                         connection,
                         COUNT.formatted(held),
                         row -> new Counts(row.getLong(1), row.getLong(2), row.getLong(3)))
                 .orElseThrow();
-    }
-
-    private void add(String column, Stream<ConsumerRecord<byte[], byte[]>> records) throws SQLException {
-        String[] ids = records.flatMap(record -> HeaderText.of(record.headers(), HeaderText.ID).stream())
-                .filter(id -> id.indexOf(0) < 0)
-                .toArray(String[]::new);
-        Sql.execute(connection, ADD.formatted(column), (Object) ids);
     }
 
     private List<TopicScanner.Range> ranges(TopicScanner kafka) {

@@ -52,9 +52,7 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         if (!holds.isEmpty()) {
             Sql.execute(connection, MARK_HELD.formatted(queue.table(), holds.waiting(slots)));
         }
-        Sql.execute(
-                connection,
-                "UPDATE " + queue.table() + " SET refusal = 'DEAD_LETTER' WHERE (target, id) IN (TABLE unresolved)");
+        queue.skipIf(Skipped.Reason.DEAD_LETTER, "(target, id) IN (TABLE unresolved)");
         queue.markDiscarded();
         List<Skipped> skipped = Skipped.remove(connection, queue);
         Sql.execute(connection, PLAN.formatted(RowOrder.COLUMNS, queue.table()));

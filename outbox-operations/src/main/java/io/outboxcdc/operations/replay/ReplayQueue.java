@@ -81,8 +81,7 @@ public final class ReplayQueue {
             UPDATE replay_queue SET refusal = 'DISCARDED' FROM %1$s AS letter
             WHERE letter.state = 'discarded' AND letter.event_id = replay_queue.id
                 AND target = ? AND age(letter.xmin) BETWEEN 0 AND age(row_xact)
-                AND replay_queue.id NOT IN (SELECT id FROM (%2$s) AS every_row
-                    WHERE id IN (SELECT event_id FROM %1$s WHERE state = 'discarded') GROUP BY id HAVING count(*) > 1)""";
+                AND replay_queue.id NOT IN (SELECT id FROM (%2$s) AS every_row GROUP BY id HAVING count(*) > 1)""";
 
     private final Connection connection;
     private final List<MappedTable> outboxes;
@@ -140,6 +139,11 @@ public final class ReplayQueue {
         positions.save();
     }
 
+    /** Marks the rows that meet a condition, for {@link Skipped#remove}. */
+    public void skipIf(Skipped.Reason reason, String condition) throws SQLException {
+        Sql.execute(connection, "UPDATE replay_queue SET refusal = ? WHERE " + condition, reason.name());
+    }
+
     /** Sets {@code refusal} for the events whose dead letters an operator has discarded. */
     public void markDiscarded() throws SQLException {
         for (MappedTable outbox : outboxes) {
@@ -147,15 +151,18 @@ public final class ReplayQueue {
             if (journal.exists()) {
                 Sql.execute(
                         connection,
-                        MARK_DISCARDED.formatted(journal.table().sql(), allIds()),
+                        MARK_DISCARDED.formatted(
+                                journal.table().sql(),
+                                idsAmong("SELECT event_id FROM "
+                                        + journal.table().sql() + " WHERE state = 'discarded'")),
                         outboxes.indexOf(outbox));
             }
         }
     }
 
-    /** A query for the ids of all rows, queued or not. */
-    public String allIds() {
-        return ids(outbox -> "true");
+    /** A query for the ids of all rows, queued or not, that have an id of another query. */
+    public String idsAmong(String query) {
+        return ids(outbox -> outbox.idAmong(query));
     }
 
     /** A query for the ids of the rows that match each table's condition, queued or not. */

@@ -49,6 +49,11 @@ public record RowOrder(MappedTable table, boolean commitTimes, boolean reduced, 
                 commitTime());
     }
 
+    /** Its creation time and its transaction's commit time. Unlike {@link #values}, these are cheap. */
+    String times() {
+        return written() + ", " + timeOf(xact());
+    }
+
     /** Identifies a row in {@link RowOrigins}. An id alone may be shared, or reused after a deletion. */
     static String key(MappedTable table, String xact) {
         return "encode(substr(sha256(textsend(ROW(%s, %s, coalesce(extract(epoch FROM %s)::text, %s::text))::text)), 1, 16), 'hex')::uuid"

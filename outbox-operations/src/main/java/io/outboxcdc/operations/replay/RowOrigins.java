@@ -46,18 +46,23 @@ public record RowOrigins(TableId table) {
                 : Optional.empty();
     }
 
-    /** Creates or prunes the tables, and leaves auto-commit off. A failure is only reported, because delivery comes before order. */
     public static void prepare(Connection connection, OutboxTables tables, Consumer<String> progress)
+            throws SQLException {
+        prepare(connection, tables, true, progress);
+    }
+
+    /** Creates or prunes the tables, and leaves auto-commit off. A failure is only reported, because delivery comes before order. */
+    public static void prepare(Connection connection, OutboxTables tables, boolean prune, Consumer<String> progress)
             throws SQLException {
         connection.setAutoCommit(false);
         for (MappedTable outbox : tables.selected(connection)) {
             try {
                 Sql.execute(connection, "SET LOCAL lock_timeout = '2s'; SET LOCAL row_security = off");
                 RowOrigins origins = new RowOrigins(name(outbox));
-                if (Sql.exists(connection, origins.table, "first_xact")) {
-                    origins.prune(connection, outbox);
-                } else {
+                if (!Sql.exists(connection, origins.table, "first_xact")) {
                     origins.create(connection, outbox, tables);
+                } else if (prune) {
+                    origins.prune(connection, outbox);
                 }
                 connection.commit();
             } catch (SQLException e) {

@@ -22,7 +22,7 @@ final class HeldRows {
 
     private static final String RELEASED = """
             DELETE FROM %1$s WHERE slot_name = %2$s AND event_id IN (
-                SELECT event_id FROM %1$s JOIN pg_temp.arrived ON id = event_id
+                SELECT event_id FROM %1$s JOIN %3$s ON id = event_id
                 WHERE slot_name = %2$s AND delivered AND in_kafka AND removed_step IS NOT NULL GROUP BY 1)""";
 
     /** An earlier event of the aggregate may be missing from Kafka, so these are replayed after it. */
@@ -44,7 +44,7 @@ final class HeldRows {
             WITH entry AS (SELECT event_id AS id, aggregate_id FROM %1$s WHERE slot_name = %2$s),
             event AS (
                 SELECT id, aggregate_id, bool_or(known.id IS NULL) OVER (PARTITION BY aggregate_id ORDER BY %4$s) AS after_loss
-                FROM %3$s LEFT JOIN (SELECT id FROM entry UNION SELECT id FROM pg_temp.arrived WHERE delivered IS NOT NULL) AS known USING (id)
+                FROM %3$s LEFT JOIN (SELECT id FROM entry UNION SELECT id FROM %5$s WHERE delivered IS NOT NULL) AS known USING (id)
                 WHERE aggregate_id IN (SELECT aggregate_id FROM entry))
             DELETE FROM %1$s WHERE slot_name = %2$s AND aggregate_id IN (
                 SELECT aggregate_id FROM entry LEFT JOIN event USING (id, aggregate_id) GROUP BY 1 HAVING bool_and(after_loss IS TRUE))""";
@@ -94,7 +94,7 @@ final class HeldRows {
                 HoldTables.of(connection, tables.stream().map(MappedTable::id).toList()::contains, false);
         for (TableId outbox : holds.outboxes()) {
             String held = Sql.related(outbox, "held").sql();
-            Sql.execute(connection, RELEASED.formatted(held, Sql.literal(slot)));
+            Sql.execute(connection, RELEASED.formatted(held, Sql.literal(slot), PublishedIdTable.TABLE));
             Sql.execute(
                     connection,
                     UNCOMMITTED.formatted(
@@ -103,7 +103,8 @@ final class HeldRows {
             if (lostByKafka(connection, slot, List.of(outbox))) {
                 Sql.execute(
                         connection,
-                        AFTER_LOST_EVENT.formatted(held, Sql.literal(slot), queue.table(), RowOrder.COLUMNS));
+                        AFTER_LOST_EVENT.formatted(
+                                held, Sql.literal(slot), queue.table(), RowOrder.COLUMNS, PublishedIdTable.TABLE));
             }
         }
         if (!holds.isEmpty()) {

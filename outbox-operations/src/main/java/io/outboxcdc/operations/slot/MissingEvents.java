@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.read.HoldTables;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.table.MappedTable;
 
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param since the earliest write or commit time of a row
  * @param oldestOpen the oldest transaction that was open when the old slot was read; its events and later ones are always selected
  * @param removed empty to replay the records that Kafka has removed too
+ * @param incident empty without Kafka
  */
 record MissingEvents(
         Connection connection,
@@ -30,6 +32,7 @@ record MissingEvents(
         Instant since,
         long oldestOpen,
         Optional<RemovedRecords> removed,
+        Optional<Incident> incident,
         Pipeline pipeline) {
     /** A transaction id that seems to be in the future is two billion transactions old. */
     private static final String OR_OPEN_SINCE =
@@ -38,14 +41,29 @@ record MissingEvents(
     void selectCandidates(ReplayQueue queue) throws SQLException {
         requireOwnRows();
         PublishedIdTable.createIfAbsent(connection);
-        // The row of another shard would be delivered twice.
-        queue.select(
-                order -> Shard.of(slot).filter() + " AND (" + order.since(since) + OR_OPEN_SINCE + oldestOpen + ")");
+        queue.select(order -> isCandidate(order, slot, since, oldestOpen)
+                + incident.map(each -> " AND " + each.affected().condition(order.table()))
+                        .orElse(""));
         queue.analyze();
+    }
+
+    static String isCandidate(RowOrder order, String slot, Instant since, long oldestOpen) {
+        // The row of another shard would be delivered twice.
+        return Shard.of(slot).filter() + " AND (" + order.since(since) + OR_OPEN_SINCE + oldestOpen + ")";
+    }
+
+    /** So that the verification includes the rows that writers added during the replay. */
+    void noteReplayed(ReplayQueue queue) throws SQLException {
+        if (incident.isPresent()) {
+            incident.get().affected().add(queue);
+        }
     }
 
     /** Removes the events that wait for an operator, or that one has given up. */
     List<Skipped> removeLetters(ReplayQueue queue) throws SQLException {
+        if (incident.isPresent()) {
+            incident.get().accountForVerified(queue);
+        }
         queue.markDiscarded();
         List<Skipped> skipped = new ArrayList<>(Skipped.remove(connection, queue));
         HeldRows.removeFrom(queue, connection, slot, tables);
@@ -53,7 +71,6 @@ record MissingEvents(
                 HoldTables.of(connection, tables.stream().map(MappedTable::id).toList()::contains, false);
         // A letter whose hold was lost is replayed, so that it holds its followers again.
         PublishedIdTable.markLetters(
-                connection,
                 queue,
                 pipeline.holdsAggregates() && !holds.isEmpty()
                         ? "id IN (SELECT event_id FROM " + holds.waiting(List.of(slot)) + " AS waiting)"

@@ -13,8 +13,8 @@ import java.util.Optional;
  */
 public record OlderRows(long count, Instant registeredAt) {
     /** A row with a recorded origin was reinserted on purpose, by a repair that may precede the registration. */
-    private static final String OLDER =
-            "restored IS NOT TRUE AND committed < %s AND NOT EXISTS (SELECT FROM pg_temp.arrived WHERE id = %s.id)";
+    private static final String OLDER = "restored IS NOT TRUE AND committed < %s AND NOT EXISTS (SELECT FROM "
+            + PublishedIdTable.TABLE + " WHERE id = %s.id)";
 
     static Optional<OlderRows> in(ReplayQueue queue, SlotRegistry registry) throws SQLException {
         Optional<Instant> registered = registry.firstRegistered();

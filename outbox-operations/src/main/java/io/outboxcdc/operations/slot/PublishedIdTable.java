@@ -1,21 +1,40 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.kafka.TopicScanner.Range;
+import io.outboxcdc.admin.model.Destination;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.checkpoint.VerifiedHistory;
 import io.outboxcdc.operations.replay.ReplayMarker;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
+import io.outboxcdc.operations.replay.Skipped;
+import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
-import io.outboxcdc.operations.verify.PublishedIds;
+import io.outboxcdc.operations.topic.RecordTable;
+import io.outboxcdc.operations.topic.RecordTable.Field;
+import io.outboxcdc.operations.topic.TopicLog;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.TopicPartition;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The ids of events that Kafka has, in a table of the database session: there may be more than the heap holds. */
 final class PublishedIdTable {
+
+    /** For queries. {@code delivered} is false for a dead letter or a filtered event, and NULL for an event that is only known to be in the slot. */
+    static final String TABLE = "pg_temp.arrived";
+
+    /** Between the clocks of databases, workers and brokers. */
+    private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
     /**
      * Events after a gap in their aggregate stay queued, so that the newest comes last. A redrive or replay that has not
@@ -30,58 +49,77 @@ final class PublishedIdTable {
                     FROM %3$s AS queued LEFT JOIN (SELECT id, max(replays) FILTER (WHERE delivered) AS replays FROM pg_temp.arrived
                         WHERE delivered IS NOT NULL AND id IN (SELECT id FROM %3$s) GROUP BY id) AS seen
                         ON seen.id = queued.id
-                    LEFT JOIN (SELECT id FROM (%2$s) AS every_row WHERE id IN (SELECT id FROM %3$s) GROUP BY id HAVING count(*) > 1) AS shared
+                    LEFT JOIN (SELECT id FROM (%2$s) AS every_row GROUP BY id HAVING count(*) > 1) AS shared
                         ON shared.id = queued.id) AS event
                 WHERE delivered AND NOT after_gap)
             """;
 
     /** Only if the letter is of this very row: one that was redriven or corrected since has another transaction. */
-    private static final String MARK_LETTERS = """
-            UPDATE %s SET refusal = 'DEAD_LETTER' WHERE refusal IS NULL AND NOT ambiguous_id
+    private static final String IS_LETTER = """
+            refusal IS NULL AND NOT ambiguous_id
                 AND (id, row_xact::text) IN (SELECT id, letter_xact FROM pg_temp.arrived WHERE NOT delivered)
                 AND id NOT IN (SELECT id FROM %1$s WHERE id IN (SELECT id FROM pg_temp.arrived WHERE NOT delivered) GROUP BY id HAVING count(*) > 1)""";
 
     private PublishedIdTable() {}
 
     /** Fills the table, in auto-commit mode, and returns the event topics that were read. */
-    static List<String> load(Connection connection, PublishedIds publishedIds, Instant since)
+    static List<String> load(
+            Connection connection,
+            TopicLog log,
+            EventTopics topics,
+            List<VerifiedHistory.Stretch> stretches,
+            Optional<Instant> since,
+            ProgressLog progress)
             throws SQLException, InterruptedException {
-        Sql.execute(connection, "DROP TABLE IF EXISTS pg_temp.arrived");
-        createIfAbsent(connection);
-        List<String> topics = publishedIds.since(since, batch -> {
-            List<ConsumerRecord<byte[], byte[]>> records = batch.stream()
-                    .filter(record -> header(record, HeaderText.ID) != null)
+        Sql.execute(connection, "DROP TABLE IF EXISTS " + TABLE);
+        List<Range> ranges =
+                since.isPresent() ? log.since(log.ranges(), since.get().minus(CLOCK_SKEW)) : log.ranges();
+        Map<TopicPartition, Long> read = new HashMap<>();
+        for (VerifiedHistory.Stretch stretch : stretches) {
+            // Rows that retention keeps for their dead letters can be of any age.
+            List<Range> parts = ranges.stream()
+                    .map(range -> hasLetters(topics, range) ? range : stretch.of(range))
+                    .map(range -> range.from(read.getOrDefault(range.partition(), 0L)))
                     .toList();
-            Sql.execute(
-                    connection,
-                    "INSERT INTO pg_temp.arrived (id, delivered, replays, letter_xact) SELECT * FROM unnest(?::text[], ?::boolean[], ?::int[], ?::text[])",
-                    records.stream()
-                            .map(record -> header(record, HeaderText.ID))
-                            .toArray(String[]::new),
-                    records.stream()
-                            .map(record -> !publishedIds.eventTopics().isDeadLetter(record))
-                            .toArray(Boolean[]::new),
-                    records.stream().mapToInt(ReplayMarker::count).toArray(),
-                    records.stream()
-                            .map(record -> header(record, "outbox.source.tx"))
-                            .toArray(String[]::new));
-        });
-        Sql.execute(connection, "ANALYZE pg_temp.arrived");
-        return topics;
+            table(connection, topics::isDeadLetter)
+                    .load(log, parts, RecordTable::hasRowId, count -> progress.say(count + " records read"));
+            parts.forEach(part -> read.merge(part.partition(), part.end(), Math::max));
+        }
+        return ranges.stream()
+                .filter(range -> !hasLetters(topics, range))
+                .map(range -> range.partition().topic())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
-    /** PostgreSQL text cannot hold NUL, so no row has such a value. */
-    private static @Nullable String header(ConsumerRecord<?, ?> record, String name) {
-        return HeaderText.of(record.headers(), name)
-                .filter(text -> text.indexOf(0) < 0)
-                .orElse(null);
-    }
-
-    /** {@code delivered} is false for a dead letter or a filtered event, and NULL for an event that is only known to be in the slot. */
+    /** For a replay without Kafka. */
     static void createIfAbsent(Connection connection) throws SQLException {
+        table(connection, record -> false).createIfAbsent();
+    }
+
+    private static RecordTable table(Connection connection, Predicate<ConsumerRecord<?, ?>> isLetter) {
+        return new RecordTable(
+                connection,
+                TABLE,
+                List.of(
+                        Field.header("id", HeaderText.ID),
+                        Field.of("delivered", "boolean", record -> !isLetter.test(record)),
+                        Field.of("in_kafka", "boolean", record -> true),
+                        Field.of("replays", "int", ReplayMarker::count),
+                        Field.header("letter_xact", "outbox.source.tx")));
+    }
+
+    private static boolean hasLetters(EventTopics topics, Range range) {
+        return Destination.matches(topics.deadLetters(), range.partition().topic());
+    }
+
+    /** Counts the queued rows that meet a condition as delivered. */
+    static void addDelivered(Connection connection, ReplayQueue queue, String condition) throws SQLException {
         Sql.execute(
                 connection,
-                "CREATE TEMPORARY TABLE IF NOT EXISTS arrived (id text, delivered boolean, in_kafka boolean DEFAULT true, replays int, letter_xact text)");
+                "INSERT INTO pg_temp.arrived SELECT id, true, false, replays FROM " + queue.table() + " WHERE "
+                        + condition);
     }
 
     /** Adds the ids of {@link SlotContents}, which count as delivered if the slot keeps its position. */
@@ -90,7 +128,7 @@ final class PublishedIdTable {
         Sql.execute(
                 connection,
                 "INSERT INTO pg_temp.arrived SELECT id, " + (keepsPosition ? "true" : "NULL") + ", false, "
-                        + Integer.MAX_VALUE + " FROM held");
+                        + Integer.MAX_VALUE + " FROM " + SlotContents.TABLE);
         Sql.execute(connection, "ANALYZE pg_temp.arrived");
     }
 
@@ -98,18 +136,21 @@ final class PublishedIdTable {
     static void accountForFilters(Connection connection, ReplayQueue queue, HeaderFilters filters) throws SQLException {
         Sql.execute(
                 connection,
-                "INSERT INTO pg_temp.arrived SELECT id, false, false FROM (" + queue.ids(filters::drops)
+                "INSERT INTO pg_temp.arrived SELECT id, false, false FROM ("
+                        + queue.ids(table -> "(" + filters.drops(table) + ") AND "
+                                + table.idAmong("SELECT id FROM " + queue.table()))
                         + ") AS dropped");
     }
 
     /** Leaves rejected rows to a redrive, which checks their order and resolves their letters. */
-    static void markLetters(Connection connection, ReplayQueue queue, String condition) throws SQLException {
-        Sql.execute(connection, MARK_LETTERS.formatted(queue.table()) + " AND " + condition);
+    static void markLetters(ReplayQueue queue, String condition) throws SQLException {
+        queue.skipIf(Skipped.Reason.DEAD_LETTER, IS_LETTER.formatted(queue.table()) + " AND " + condition);
     }
 
     /** Removes the events that need no replay. */
     static void removeDelivered(ReplayQueue queue) throws SQLException {
-        queue.removeIf(DELIVERED.formatted(RowOrder.COLUMNS, queue.allIds(), queue.table()));
+        queue.removeIf(DELIVERED.formatted(
+                RowOrder.COLUMNS, queue.idsAmong("SELECT id FROM " + queue.table()), queue.table()));
     }
 
     /** How many queued events Kafka already has. */

@@ -9,13 +9,15 @@ import java.util.Optional;
  *
  * @param removed what to do with rows whose records Kafka may have removed; empty to refuse where that is uncertain
  * @param unattended whether a service decides, rather than an operator
+ * @param full whether to ignore the audit's checkpoints, and verify all rows afterwards
  */
 public record RecoveryOptions(
         Optional<Instant> since,
         boolean acceptLoss,
         Optional<Removed> removed,
         Duration maxWritePause,
-        boolean unattended) {
+        boolean unattended,
+        boolean full) {
     public enum Removed {
         REPLAY,
         SKIP

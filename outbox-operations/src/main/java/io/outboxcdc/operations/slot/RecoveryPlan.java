@@ -30,7 +30,7 @@ public record RecoveryPlan(
         /** Creates a slot, and replays through it. */
         RECREATE;
 
-        boolean replays() {
+        public boolean replays() {
             return this == REPLAY || this == RECREATE;
         }
     }

@@ -7,29 +7,26 @@ import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.verify.FindingSink;
-import io.outboxcdc.operations.verify.PublishedIds;
-import io.outboxcdc.operations.verify.TopicCleanup;
+import io.outboxcdc.operations.verify.Focus;
 import io.outboxcdc.operations.verify.Verification;
+import io.outboxcdc.operations.verify.VerifyOptions;
 import io.outboxcdc.operations.verify.VerifyResult;
+import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Reads the facts for a {@link RecoveryPlan} from the database, Connect and Kafka. Changes nothing. */
-public record RecoveryPlanner(
-        Connection connection, RecoveryTarget target, RecoveryOptions options, ProgressLog progress) {
+public final class RecoveryPlanner {
     /**
      * A plan with what it is based on.
      *
@@ -43,6 +40,33 @@ public record RecoveryPlanner(
             List<String> topics,
             Optional<SlotReplay> replay) {}
 
+    private final Connection connection;
+    private final RecoveryTarget target;
+    private final RecoveryOptions options;
+    private final ProgressLog progress;
+    private @Nullable Incident incident;
+
+    public RecoveryPlanner(
+            Connection connection, RecoveryTarget target, RecoveryOptions options, ProgressLog progress) {
+        this.connection = connection;
+        this.target = target;
+        this.options = options;
+        this.progress = progress;
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    public RecoveryTarget target() {
+        return target;
+    }
+
+    /** The last of these is the one from which the comparisons so far have started. */
+    public Checkpoints checkpoints() {
+        return incident == null ? Checkpoints.NONE : incident.checkpoints();
+    }
+
     /** {@code stoppedByRecovery} says whether a stopped connector is the work of an unattended recovery. */
     public Planned plan(boolean stoppedByRecovery) throws SQLException, InterruptedException {
         return plan(stoppedByRecovery, false);
@@ -53,8 +77,36 @@ public record RecoveryPlanner(
         return plan(true, true);
     }
 
-    public VerifyResult verify(FindingSink findings) throws InterruptedException {
-        return new Verification(target.scope(), progress, findings).run();
+    /** Leaves out the rows whose events the plan or the audit has found. */
+    public VerifyResult verify(FindingSink findings) throws SQLException, InterruptedException {
+        return verify(findings, incident().savesWork());
+    }
+
+    private VerifyResult verify(FindingSink findings, boolean onlyRest) throws SQLException, InterruptedException {
+        Verification verification = new Verification(target.scope(), progress, findings, true);
+        // With --since, the plan has not compared the earlier rows.
+        Optional<Focus> rest = onlyRest && !options.full() && options.since().isEmpty()
+                ? incident().rest()
+                : Optional.empty();
+        return rest.isPresent() ? verification.runOnRest(connection, rest.get()) : verification.run();
+    }
+
+    private Incident incident() throws SQLException, InterruptedException {
+        if (incident == null) {
+            VerifyOptions scope = target.scope();
+            incident = new Incident(
+                    connection,
+                    target.slot(),
+                    scope.tables(),
+                    new RecoveryKafka(scope.client(), scope.topics(), progress),
+                    options.since(),
+                    target.database(connection).read(Optional.empty()).server().oldestOpen());
+            // A checkpoint also covers the records that Kafka has removed since.
+            if (!options.full() && !options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
+                incident.useCheckpoints(target.slot());
+            }
+        }
+        return incident;
     }
 
     private Planned plan(boolean stoppedByRecovery, boolean mustReplay) throws SQLException, InterruptedException {
@@ -100,11 +152,7 @@ public record RecoveryPlanner(
         }
         SlotReplay replay =
                 new SlotReplay(connection, target.slot(), found.server().oldestOpen(), tables, options.maxWritePause());
-        PublishedIds publishedIds = new PublishedIds(
-                target.scope().client(),
-                tables.narrow(connection, target.scope().topics()),
-                progress);
-        List<String> topics = replay.skip(publishedIds, options.start());
+        List<String> topics = replay.skip(incident());
         if (!options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
             Optional<Instant> offsetTime = found.connector()
                     .flatMap(SlotContext.Connector::offset)
@@ -117,24 +165,13 @@ public record RecoveryPlanner(
                             target.connector().stopsAtGaps(),
                             target.database(connection).mayHavePassedGap());
             replay.skip(new RemovedRecords(
-                    cleanupByType(publishedIds),
+                    incident().cleanupByType(),
                     offsetTime,
                     contiguous,
                     options.removed().isPresent()));
         }
         return new Planned(
                 found, facts, plan.withRehearsal(replay.rehearse(options.start())), topics, Optional.of(replay));
-    }
-
-    private Map<String, TopicCleanup> cleanupByType(PublishedIds publishedIds)
-            throws SQLException, InterruptedException {
-        Map<String, Set<String>> routes = target.scope().tables().topicsByType(connection);
-        Map<String, TopicCleanup> byTopic = publishedIds.cleanup(
-                routes.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
-        Map<String, TopicCleanup> byType = new HashMap<>();
-        routes.forEach((type, topics) -> topics.forEach(
-                topic -> byType.merge(type, byTopic.getOrDefault(topic, TopicCleanup.NONE), TopicCleanup::or)));
-        return byType;
     }
 
     /** The audit can prove a loss that a later comparison would put down to expiry. It does not record the shard. */
@@ -146,8 +183,8 @@ public record RecoveryPlanner(
                         > 0;
     }
 
-    private boolean kafkaLacksEvents() throws InterruptedException {
-        VerifyResult result = verify((finding, id, place) -> {});
+    private boolean kafkaLacksEvents() throws SQLException, InterruptedException {
+        VerifyResult result = verify((finding, id, place) -> {}, true);
         Tally tally = result.tally();
         if (tally.count(Kind.LOST) == 0 && tally.count(Kind.ON_THE_WAY) > result.held()) {
             throw new OperationException("Cannot tell yet whether " + tally.count(Kind.ON_THE_WAY)

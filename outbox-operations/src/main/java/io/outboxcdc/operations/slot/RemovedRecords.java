@@ -40,7 +40,8 @@ public record RemovedRecords(
             WITH event AS (
                 SELECT queued.ctid AS at, queued.*, seen.id IS NOT NULL AS known, seen.delivered AND NOT ambiguous_id AND replays = 0
                     AND count(*) OVER (PARTITION BY queued.id) = 1 AS witness
-                FROM %4$s AS queued LEFT JOIN (SELECT id, bool_or(delivered AND in_kafka) AS delivered FROM pg_temp.arrived GROUP BY id) AS seen USING (id)),
+                FROM %4$s AS queued LEFT JOIN (SELECT id, bool_or(delivered AND in_kafka) AS delivered FROM %5$s
+                    WHERE id IN (SELECT id FROM %4$s) GROUP BY id) AS seen USING (id)),
             evidence AS (
                 SELECT event.*, bool_or(witness) OVER later AS superseded,
                     commit_time <= max(commit_time) FILTER (WHERE witness) OVER later
@@ -73,7 +74,9 @@ public record RemovedRecords(
                     type.getKey());
         }
         String newestFirst = RowOrder.COLUMNS.replace(",", " DESC,") + " DESC";
-        Sql.execute(connection, CLASSIFY.formatted(newestFirst, time(offsetTime), contiguous, queue.table()));
+        Sql.execute(
+                connection,
+                CLASSIFY.formatted(newestFirst, time(offsetTime), contiguous, queue.table(), PublishedIdTable.TABLE));
         queue.removeIf("ctid IN (SELECT at FROM absent WHERE delivered OR possible AND " + skipUncertain + ")");
         return new Counts(
                 Sql.number(connection, "SELECT count(*) FROM absent WHERE delivered"),

@@ -143,6 +143,7 @@ final class ReplayTransaction {
 
     private void move() throws SQLException {
         queue.move();
+        missing.noteReplayed(queue);
         events += queue.size();
         Sql.execute(connection, RECORD_AGGREGATES.formatted(AGGREGATE, queue.table()));
         queue.clear();

@@ -9,7 +9,6 @@ import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.verify.PublishedIds;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -59,12 +58,19 @@ public record SlotChange(
     }
 
     /** A separate step, because it reads the outbox and all topics. */
-    public PlannedReplay planReplay(Plan plan, Instant since, Optional<PublishedIds> published, Duration maxWritePause)
+    public PlannedReplay planReplay(Plan plan, Instant since, Optional<RecoveryKafka> kafka, Duration maxWritePause)
             throws SQLException, InterruptedException {
         SlotReplay replay =
                 new SlotReplay(connection, slot, plan.found().server().oldestOpen(), tables, maxWritePause);
-        Optional<List<String>> topics =
-                published.isEmpty() ? Optional.empty() : Optional.of(replay.skip(published.get(), since));
+        Optional<List<String>> topics = kafka.isEmpty()
+                ? Optional.empty()
+                : Optional.of(replay.skip(new Incident(
+                        connection,
+                        slot,
+                        tables,
+                        kafka.get(),
+                        Optional.of(since),
+                        plan.found().server().oldestOpen())));
         return new PlannedReplay(replay, since, replay.rehearse(since), topics);
     }
 

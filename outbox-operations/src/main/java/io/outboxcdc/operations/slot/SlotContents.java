@@ -21,6 +21,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The ids of the rows that a slot holds, in the temporary table {@code held}. They find new rows without scanning the outbox. */
 final class SlotContents implements SlotStream.Listener {
+    /** For queries. */
+    static final String TABLE = "pg_temp.held";
+
     private static final int BATCH = 10_000;
 
     private static final String INSERT = """
@@ -93,7 +96,8 @@ final class SlotContents implements SlotStream.Listener {
                         "SELECT count(*) > 0 FROM held WHERE NOT EXISTS (SELECT FROM " + queue.table()
                                 + " WHERE (target, id) = (held.target, held.id))"
                                 + (exceptArrived && uniqueIds
-                                        ? " AND NOT EXISTS (SELECT FROM pg_temp.arrived WHERE id = held.id AND delivered)"
+                                        ? " AND NOT EXISTS (SELECT FROM " + PublishedIdTable.TABLE
+                                                + " WHERE id = held.id AND delivered)"
                                         : ""));
     }
 

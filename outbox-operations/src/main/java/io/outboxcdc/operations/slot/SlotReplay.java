@@ -12,7 +12,7 @@ import io.outboxcdc.operations.replay.SideEffects;
 import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.verify.PublishedIds;
+import io.outboxcdc.operations.verify.CannotVerifyException;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -51,6 +51,7 @@ public final class SlotReplay {
     private final OutboxTables outbox;
     private final Duration maxWritePause;
     private Optional<RemovedRecords> removed = Optional.empty();
+    private Optional<Incident> incident = Optional.empty();
 
     /**
      * Uses a connection in auto-commit mode.
@@ -101,9 +102,10 @@ public final class SlotReplay {
         }
     }
 
-    /** Reads what Kafka has received since then, and skips those events from now on. Returns the event topics that were read. */
-    public List<String> skip(PublishedIds publishedIds, Instant since) throws SQLException, InterruptedException {
-        return PublishedIdTable.load(connection, publishedIds, since);
+    /** Reads what Kafka has, and skips those events from now on. Returns the event topics that were read. */
+    public List<String> skip(Incident found) throws SQLException, InterruptedException {
+        incident = Optional.of(found);
+        return found.compare();
     }
 
     /** Also skips delivered events whose records Kafka no longer shows. */
@@ -176,7 +178,9 @@ public final class SlotReplay {
             Instant since, String publication, DatabaseAddress address, Consumer<String> progress) throws SQLException {
         Duration timeout = Duration.ofMillis(connection.getNetworkTimeout());
         try {
-            RowOrigins.prepare(connection, outbox, progress);
+            addNewRows();
+            // Pruning would read the whole outbox once more while delivery is down.
+            RowOrigins.prepare(connection, outbox, incident.isEmpty(), progress);
             savePositions(since);
         } finally {
             endTransaction();
@@ -202,6 +206,20 @@ public final class SlotReplay {
                                     Sql.literal(result.advancedTo().get().toString()))));
         }
         return result;
+    }
+
+    /** The slot has already changed, so every failure must report an incomplete recovery. */
+    private void addNewRows() throws SQLException {
+        try {
+            if (incident.isPresent()) {
+                incident.get().addNewRows();
+            }
+        } catch (CannotVerifyException e) {
+            throw new SQLException(e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SQLException("interrupted", e);
+        }
     }
 
     /** So that a replay that is rolled back leaves the order intact. */
@@ -242,7 +260,7 @@ public final class SlotReplay {
     }
 
     private MissingEvents missing(Instant since) {
-        return new MissingEvents(connection, slot, tables, since, oldestOpen, removed, outbox.pipeline());
+        return new MissingEvents(connection, slot, tables, since, oldestOpen, removed, incident, outbox.pipeline());
     }
 
     private void endTransaction() throws SQLException {

@@ -123,6 +123,9 @@ public final class SlotWatcher {
             return;
         }
         report(State.RECOVERING, plan.summary());
+        if (!planner.checkpoints().isEmpty()) {
+            report(State.RECOVERING, planner.checkpoints().note());
+        }
         SlotRecovery recovery = new SlotRecovery(planner, step -> report(State.RECOVERING, step));
         stoppedOn = Optional.of(server);
         long events = recovery.apply(plan).map(SlotReplay.Result::events).orElse(0L);

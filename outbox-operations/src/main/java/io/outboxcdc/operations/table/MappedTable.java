@@ -101,6 +101,26 @@ public record MappedTable(TableId id, String name, Router router, Map<String, Co
         return idText() + Sql.isAnyOf(ids, "text");
     }
 
+    /** Like {@link #idIn}, for a query that returns ids as {@link #idText} spells them. */
+    public String idAmong(String query) {
+        String typed = "%s IN (SELECT CASE WHEN given ~ '^(%s)$' THEN %s END FROM (%s) AS ids (given))";
+        if (hasUuids()) {
+            return typed.formatted(
+                    sql(ColumnRole.ID), "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "given::uuid", query);
+        }
+        if (hasIntegerIds()) {
+            String inRange = "CASE WHEN given::numeric BETWEEN %s AND %s THEN given::bigint END"
+                    .formatted(Long.MIN_VALUE, Long.MAX_VALUE);
+            return typed.formatted(sql(ColumnRole.ID), "0|-?[1-9][0-9]{0,18}", inRange, query);
+        }
+        return idText() + " IN (" + query + ")";
+    }
+
+    /** A query for the aggregate types of the rows that meet a condition. */
+    public String types(String condition) {
+        return "SELECT DISTINCT " + text(ColumnRole.AGGREGATE_TYPE) + " FROM " + name + " WHERE " + condition;
+    }
+
     /** The row's creation time, or else the router's event time, which an application may set to any value. */
     public Optional<Column> timeColumn() {
         return Stream.of(

@@ -3,7 +3,6 @@ package io.outboxcdc.operations.table;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
 import io.outboxcdc.admin.model.TableId;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Finds the tables that a command works on.
@@ -114,13 +114,13 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
     /**
      * Narrows topics derived from the configuration to those that the rows are routed to, where the pattern could match topics of
      * other pipelines with the same ids.
+     *
+     * @param oneEvent whether to also keep the topics in which an event without a row could be
+     * @param types a query for the aggregate types of a table's relevant rows
      */
-    public EventTopics narrow(Connection connection, EventTopics topics) throws SQLException {
-        return narrow(connection, topics, false);
-    }
-
-    /** With {@code oneEvent}, also keeps the topics in which an event without a row could be. */
-    public EventTopics narrow(Connection connection, EventTopics topics, boolean oneEvent) throws SQLException {
+    public EventTopics narrow(
+            Connection connection, EventTopics topics, boolean oneEvent, Function<MappedTable, String> types)
+            throws SQLException {
         if (topics.origin() == EventTopics.Origin.GIVEN) {
             return topics;
         }
@@ -129,7 +129,7 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
             return topics;
         }
         Set<String> names = new TreeSet<>();
-        topicsByType(connection).values().forEach(names::addAll);
+        topicsByType(connection, types).values().forEach(names::addAll);
         // Deleted rows and logical messages can have types that no row has.
         if (tables.stream().allMatch(MappedTable::hasUuids)
                 && (oneEvent || pipeline().routesMessages())) {
@@ -141,11 +141,11 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
     }
 
     /** The topics that each aggregate type in the tables can be routed to. */
-    public Map<String, Set<String>> topicsByType(Connection connection) throws SQLException {
+    public Map<String, Set<String>> topicsByType(Connection connection, Function<MappedTable, String> types)
+            throws SQLException {
         Map<String, Set<String>> routes = new LinkedHashMap<>();
         for (MappedTable table : sharingIds(connection)) {
-            for (String type : Sql.texts(
-                    connection, "SELECT DISTINCT " + table.text(ColumnRole.AGGREGATE_TYPE) + " FROM " + table.name())) {
+            for (String type : Sql.texts(connection, types.apply(table))) {
                 pipeline()
                         .chain()
                         .events(table.router(), type)

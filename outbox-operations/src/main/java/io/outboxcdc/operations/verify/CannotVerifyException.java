@@ -9,7 +9,7 @@ public final class CannotVerifyException extends OperationException {
         super(message);
     }
 
-    CannotVerifyException(String message, Throwable cause) {
+    public CannotVerifyException(String message, Throwable cause) {
         super(message, cause);
     }
 }

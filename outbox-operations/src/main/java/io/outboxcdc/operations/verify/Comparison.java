@@ -19,6 +19,8 @@ import org.apache.kafka.common.TopicPartition;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +42,7 @@ final class Comparison implements AutoCloseable {
     private final Set<UUID> discardedLetters = new HashSet<>();
     private final HeldIds held = new HeldIds();
     private final Coverage coverage;
+    private long oldestMicros = Long.MAX_VALUE;
     private long filtered;
     private long discarded;
     private long withoutId;
@@ -68,6 +71,7 @@ final class Comparison implements AutoCloseable {
         Sequence sequence = row.wasNull() ? null : new Sequence(major, row.getLong(6));
         boolean retained = reach == Coverage.Reach.READ && retention.holds(aggregate.type(), time);
         if (selected) {
+            oldestMicros = Math.min(oldestMicros, time);
             ledger.committed(key, aggregate, time, retained, sequence);
         } else {
             ledger.neighbour(key, aggregate, retained, sequence);
@@ -138,6 +142,10 @@ final class Comparison implements AutoCloseable {
         if (options.eventId().filter(held::contains).isPresent()) {
             sink.held();
         }
+    }
+
+    boolean selectsRowBefore(Instant time) {
+        return Instant.EPOCH.plus(oldestMicros, ChronoUnit.MICROS).isBefore(time);
     }
 
     long held() {

@@ -6,6 +6,7 @@ import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.topic.TopicLog;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -27,9 +28,22 @@ public final class KafkaTopicLog implements TopicLog {
     private static final Duration TRANSACTION_WAIT = Duration.ofSeconds(20);
 
     private final PipelineTopics topics;
+    private final Duration transactionWait;
+    private final ProgressLog progress;
 
     public KafkaTopicLog(Map<String, String> client, Pipeline pipeline) {
-        topics = new PipelineTopics(KafkaClients.settings(client), EventTopics.of(pipeline), false);
+        this(TopicScanner.headersOnly(client, false), EventTopics.of(pipeline));
+    }
+
+    /** Closing the log closes the scanner. */
+    public KafkaTopicLog(TopicScanner kafka, EventTopics topics) {
+        this(kafka, topics, TRANSACTION_WAIT, new ProgressLog(new PrintWriter(Writer.nullWriter())));
+    }
+
+    public KafkaTopicLog(TopicScanner kafka, EventTopics topics, Duration transactionWait, ProgressLog progress) {
+        this.topics = new PipelineTopics(kafka, topics, false);
+        this.transactionWait = transactionWait;
+        this.progress = progress;
     }
 
     @Override
@@ -44,13 +58,23 @@ public final class KafkaTopicLog implements TopicLog {
 
     @Override
     public List<Range> ranges() throws InterruptedException {
-        Set<TopicPartition> open =
-                topics.awaitTransactions(TRANSACTION_WAIT, new ProgressLog(new PrintWriter(Writer.nullWriter())));
+        Set<TopicPartition> open = topics.awaitTransactions(transactionWait, progress);
         if (!open.isEmpty()) {
             throw new CannotVerifyException(
-                    "a producer's transaction is open in " + open.iterator().next());
+                    "a producer's transaction is open in " + open.iterator().next()
+                            + " and hides later records; if it does not end, run kafka-transactions.sh find-hanging");
         }
         return topics.kafka().ranges(topics.names());
+    }
+
+    @Override
+    public List<Range> ranges(Set<String> names) {
+        return topics.kafka().ranges(names);
+    }
+
+    @Override
+    public List<Range> since(List<Range> ranges, Instant time) {
+        return topics.since(ranges, time);
     }
 
     @Override

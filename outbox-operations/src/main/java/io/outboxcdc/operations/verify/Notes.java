@@ -13,9 +13,11 @@ final class Notes {
     private final VerifyOptions options;
     private final RowsRead rows;
     private final Tally tally;
+    private final boolean othersFound;
     private final List<String> notes = new ArrayList<>();
 
-    Notes(VerifyOptions options, RowsRead rows, Tally tally) {
+    Notes(VerifyOptions options, RowsRead rows, Tally tally, boolean othersFound) {
+        this.othersFound = othersFound;
         this.options = options;
         this.rows = rows;
         this.tally = tally;
@@ -102,7 +104,7 @@ final class Notes {
                 options.shardFilter().isPresent(),
                 "Only the rows of " + String.join(", ", options.slots()) + " were compared.");
         add(
-                rows.rows() == 0 && !rows.tables().isEmpty(),
+                rows.rows() == 0 && !othersFound && !rows.tables().isEmpty(),
                 "No row was compared: " + String.join(", ", rows.tableNames()) + " has no matching rows.");
         add(
                 rows.rows() > 0 && !rows.absentTypes().isEmpty(),

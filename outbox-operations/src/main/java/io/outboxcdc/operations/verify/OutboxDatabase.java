@@ -49,18 +49,23 @@ public final class OutboxDatabase implements AutoCloseable {
     private static final Set<String> NO_JSON = Set.of("22P02", "22P05", "54001");
 
     private final Connection connection;
+    private final boolean borrowed;
     private final VerifyOptions options;
     private final ProgressLog progress;
     private final Set<String> absentTypes;
     private long rowsRead;
     private long rowsSelected;
 
-    OutboxDatabase(VerifyOptions options, ProgressLog progress) {
+    /** Without a {@code session}, opens its own. */
+    OutboxDatabase(VerifyOptions options, ProgressLog progress, Optional<Connection> session) {
+        this.borrowed = session.isPresent();
         this.options = options;
         this.progress = progress;
         this.absentTypes = new TreeSet<>(options.aggregateTypes());
         try {
-            connection = options.database().connect(Map.of("ApplicationName", "outboxctl verify"));
+            connection = borrowed
+                    ? session.orElseThrow()
+                    : options.database().connect(Map.of("ApplicationName", "outboxctl verify"));
         } catch (SQLException e) {
             throw new CannotVerifyException("The database of --jdbc-url cannot be reached: " + e.getMessage());
         }
@@ -70,10 +75,14 @@ public final class OutboxDatabase implements AutoCloseable {
         return connection;
     }
 
-    EventTopics topics() throws SQLException {
+    EventTopics topics(Focus focus) throws SQLException {
         try {
             return options.tables()
-                    .narrow(connection, options.topics(), options.eventId().isPresent());
+                    .narrow(
+                            connection,
+                            options.topics(),
+                            options.eventId().isPresent(),
+                            table -> table.types(focus.rows().apply(table)));
         } catch (SQLException e) {
             if (!SqlErrors.lacksPrivilege(e)) {
                 throw e;
@@ -83,7 +92,7 @@ public final class OutboxDatabase implements AutoCloseable {
         }
     }
 
-    RowsRead readInto(Comparison comparison, TopicRetention retention) throws SQLException {
+    RowsRead readInto(Comparison comparison, TopicRetention retention, Focus focus) throws SQLException {
         List<MappedTable> selected = options.tables().selectedIfAny(connection);
         List<OutboxColumns> tables = new ArrayList<>();
         boolean commitTimes = Sql.tracksCommitTimes(connection);
@@ -95,8 +104,7 @@ public final class OutboxDatabase implements AutoCloseable {
         // Rows that a policy hides from this role would look deleted.
         text("SELECT set_config('row_security', 'off', false)");
         connection.setAutoCommit(false);
-        connection.setReadOnly(true);
-        connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+        Sql.execute(connection, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY; SET LOCAL jit = off");
         // The first query takes the snapshot, so the position comes after every row in it.
         Instant readAt = Instant.parse(
                 text("SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')"));
@@ -107,7 +115,7 @@ public final class OutboxDatabase implements AutoCloseable {
             RowSelection choice = selected.contains(table.mapped())
                     ? RowSelection.of(options, table, usesCommitTime(table), tables.size() == 1)
                     : new RowSelection("false", "true", Optional.empty(), List.of());
-            read(table, order, choice, comparison, retention);
+            read(table, order, choice.within(focus.rows().apply(table.mapped())), comparison, retention);
             if (table.relayed()) {
                 published.add("(" + table.isPublishedUpTo(text(table.lastUnpublished())) + ")");
             }
@@ -128,7 +136,11 @@ public final class OutboxDatabase implements AutoCloseable {
 
     @Override
     public void close() throws SQLException {
-        connection.close();
+        if (borrowed) {
+            connection.setAutoCommit(true);
+        } else {
+            connection.close();
+        }
     }
 
     private OrderSource order(boolean relayed, boolean commitTimes) {

@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -38,8 +37,8 @@ final class PipelineTopics implements AutoCloseable {
     private final Map<TopicPartition, Integer> numbers = new HashMap<>();
     private long records;
 
-    PipelineTopics(Properties client, EventTopics topics, boolean readUncommitted) {
-        this.kafka = TopicScanner.headersOnly(client, readUncommitted);
+    PipelineTopics(TopicScanner kafka, EventTopics topics, boolean readUncommitted) {
+        this.kafka = kafka;
         this.topics = topics;
         this.readUncommitted = readUncommitted;
     }
@@ -78,20 +77,31 @@ final class PipelineTopics implements AutoCloseable {
         return offsets(Range::start);
     }
 
-    /** Reads the known partitions to their current ends, from a record time or from the beginning. */
+    /** Reads the known partitions to their current ends, from a record time and offsets, or from the beginning. */
     void read(
-            Optional<Instant> since, ProgressLog progress, TopicScanner.Batches<ConsumerRecord<byte[], byte[]>> batches)
+            Optional<Instant> since,
+            Map<TopicPartition, Long> offsets,
+            ProgressLog progress,
+            TopicScanner.Batches<ConsumerRecord<byte[], byte[]>> batches)
             throws SQLException {
-        List<Range> ranges = new ArrayList<>(kafka.partitionRanges(lanes));
-        since.map(time -> kafka.firstSince(lanes, time.toEpochMilli()))
-                .ifPresent(firsts -> ranges.replaceAll(range -> {
-                    OffsetAndTimestamp first = firsts.get(range.partition());
-                    return range.from(first == null ? range.end() : first.offset());
-                }));
-        kafka.read(ranges, batch -> {
+        List<Range> ranges = kafka.partitionRanges(lanes).stream()
+                .map(range -> range.from(offsets.getOrDefault(range.partition(), 0L)))
+                .toList();
+        kafka.read(since.map(time -> since(ranges, time)).orElse(ranges), batch -> {
             batches.accept(batch);
             batch.forEach(record -> progress.count("records read", ++records));
         });
+    }
+
+    List<Range> since(List<Range> ranges, Instant time) {
+        Map<TopicPartition, OffsetAndTimestamp> firsts =
+                kafka.firstSince(ranges.stream().map(Range::partition).toList(), time.toEpochMilli());
+        return ranges.stream()
+                .map(range -> {
+                    OffsetAndTimestamp first = firsts.get(range.partition());
+                    return range.from(first == null ? range.end() : first.offset());
+                })
+                .toList();
     }
 
     /** Whether ACLs deny describing the topic. Listings omit such a topic without an error. */

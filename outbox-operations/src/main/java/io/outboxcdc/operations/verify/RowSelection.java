@@ -60,6 +60,11 @@ record RowSelection(String asked, String read, Optional<String> sharingAnId, Lis
         return new RowSelection(all, wanted, Optional.of(sharingAnId), List.copyOf(values));
     }
 
+    RowSelection within(String rows) {
+        return new RowSelection(
+                asked, read + " AND " + rows, sharingAnId.map(others -> others + " AND " + rows), values);
+    }
+
     private static String time(OutboxColumns columns) {
         return columns.time(true)
                 .orElseThrow(

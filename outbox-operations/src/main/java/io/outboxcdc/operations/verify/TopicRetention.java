@@ -3,17 +3,14 @@ package io.outboxcdc.operations.verify;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.operations.topic.EventTopics;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -49,30 +46,6 @@ final class TopicRetention {
                         configs.get(partition.topic()),
                         now)));
         return retention;
-    }
-
-    /** By topic. Keeps compaction and expiry apart, and includes records that an operator has deleted. */
-    static Map<String, TopicCleanup> cleanup(PipelineTopics topics, Instant now) throws InterruptedException {
-        Map<TopicPartition, Long> beginnings = topics.beginnings();
-        Map<String, Config> configs =
-                KafkaClients.configs(topics.kafka().admin(), ConfigResource.Type.TOPIC, topics.names());
-        Map<TopicPartition, OffsetAndTimestamp> firsts = topics.kafka().firstSince(beginnings.keySet(), 0);
-        Map<String, TopicCleanup> cleanup = new HashMap<>();
-        beginnings.forEach((partition, beginning) -> {
-            TopicCleanup.Compaction compaction = Optional.ofNullable(configs.get(partition.topic()))
-                    .map(config -> config.get(TopicConfig.CLEANUP_POLICY_CONFIG))
-                    .map(policy -> policy.value().contains(TopicConfig.CLEANUP_POLICY_COMPACT)
-                            ? TopicCleanup.Compaction.ON
-                            : TopicCleanup.Compaction.OFF)
-                    .orElse(TopicCleanup.Compaction.UNKNOWN);
-            OffsetAndTimestamp first = firsts.get(partition);
-            Instant until = first == null ? now : Instant.ofEpochMilli(first.timestamp());
-            cleanup.merge(
-                    partition.topic(),
-                    new TopicCleanup(compaction, beginning > 0 ? Optional.of(until) : Optional.empty()),
-                    TopicCleanup::or);
-        });
-        return cleanup;
     }
 
     static TopicRetention of(EventTopics topics, Map<String, Retention> each) {

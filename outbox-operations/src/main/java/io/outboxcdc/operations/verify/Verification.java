@@ -3,6 +3,7 @@ package io.outboxcdc.operations.verify;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.state.Divergence;
+import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Position;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 import java.io.UncheckedIOException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
@@ -32,27 +34,41 @@ public final class Verification {
     private final VerifyOptions options;
     private final ProgressLog progress;
     private final FindingSink sink;
+    private final boolean full;
 
-    public Verification(VerifyOptions options, ProgressLog progress, FindingSink sink) {
+    /** {@code full} ignores the audit's checkpoints. */
+    public Verification(VerifyOptions options, ProgressLog progress, FindingSink sink, boolean full) {
         this.options = options;
         this.progress = progress;
         this.sink = sink;
+        this.full = full;
     }
 
     /** Throws {@link CannotVerifyException} if the outbox or Kafka cannot be read. */
     public VerifyResult run() throws InterruptedException {
-        Pass first = pass();
+        return run(Optional.empty(), Focus.ALL);
+    }
+
+    /** Compares only some rows, because the caller has found the events of all others. The focus may use the session's temporary tables. */
+    public VerifyResult runOnRest(Connection session, Focus rest) throws InterruptedException {
+        return run(Optional.of(session), rest);
+    }
+
+    private VerifyResult run(Optional<Connection> session, Focus focus) throws InterruptedException {
+        Pass first = pass(session, focus);
         if (!first.mayBeMistaken()) {
             return first.result();
         }
         progress.say("comparing once more, with all records");
-        return new Verification(options.readingAll(), progress, sink).pass().result();
+        return new Verification(options.readingAll(), progress, sink, true)
+                .pass(session, focus.withAllRecords())
+                .result();
     }
 
     /** Like {@link #run()}, and also reports the events whose rows were lost in these failovers or restores. */
     public VerifyResult run(List<Divergence> divergences) throws InterruptedException {
         AbandonedEvents abandoned = new AbandonedEvents(divergences);
-        VerifyResult result = new Verification(options, progress, FindingSink.both(sink, abandoned)).run();
+        VerifyResult result = new Verification(options, progress, FindingSink.both(sink, abandoned), full).run();
         abandoned.events().forEach(event -> sink.abandoned(event.id(), event.place()));
         return abandoned.note(options.wholeTable()).map(result::withNote).orElse(result);
     }
@@ -60,23 +76,30 @@ public final class Verification {
     /**
      * One reading of both sides.
      *
-     * @param mayBeMistaken whether an event seems missing or late while records went unread, because of their time or retention
+     * @param mayBeMistaken whether an event seems missing or late while records went unread, because of a checkpoint, their time or retention
      */
     private record Pass(VerifyResult result, boolean mayBeMistaken) {}
 
-    private Pass pass() throws InterruptedException {
+    private Pass pass(Optional<Connection> session, Focus given) throws InterruptedException {
         sink.restart();
-        try (OutboxDatabase database = new OutboxDatabase(options, progress);
-                PipelineTopics topics =
-                        new PipelineTopics(options.client(), database.topics(), options.readUncommitted());
+        try (OutboxDatabase database = new OutboxDatabase(options, progress, session);
+                PipelineTopics topics = new PipelineTopics(
+                        TopicScanner.headersOnly(options.client(), options.readUncommitted()),
+                        options.topics(),
+                        options.readUncommitted());
                 Comparison comparison = new Comparison(
                         options, sink, new Coverage(options, topics.kafka().topics(), topics::isHidden))) {
+            Focus focus = full || session.isPresent()
+                    ? given
+                    : Focus.fromCheckpoint(
+                            database.connection(), options, new KafkaTopicLog(topics.kafka(), options.topics()));
+            topics.include(database.topics(focus));
             Map<TopicPartition, Long> endsBefore = topics.ends();
             Map<TopicPartition, Long> beginningsBefore = topics.beginnings();
             TopicRetention retention = TopicRetention.read(topics, options, Instant.now());
-            RowsRead rows = database.readInto(comparison, retention);
+            RowsRead rows = database.readInto(comparison, retention, focus);
             // The snapshot may contain the first row of a new aggregate type.
-            topics.include(database.topics());
+            topics.include(database.topics(focus));
             SlotScope scope = SlotScope.read(database.connection(), options, rows);
             DeliveryState slots = scope.await(database.connection(), rows, options.grace(), progress);
             comparison.readHeld(database.connection(), rows.tables());
@@ -84,13 +107,22 @@ public final class Verification {
             Unread unread =
                     new Unread(DetachedPartitions.read(database.connection(), rows.tables(), options), unreadable);
             comparison.readDiscarded(database.connection(), rows.tables());
-            readRecords(topics, comparison, endsBefore, rows, slots);
-            VerifyResult result = evaluate(topics, comparison, rows, scope, slots, retention, unread);
+            readRecords(topics, comparison, endsBefore, rows, slots, focus);
+            VerifyResult result =
+                    evaluate(topics, comparison, rows, scope, slots, retention, unread, session.isPresent());
+            for (String note : focus.notes()) {
+                result = result.withNote(note);
+            }
+            boolean needsOlderRecords = !focus.offsets().isEmpty()
+                    && (misses(result.tally()) || comparison.selectsRowBefore(focus.recordsSince()));
             return new Pass(
                     result,
-                    missesOrIsLate(result.tally())
-                            && (options.readSince().isPresent()
-                                    || !topics.beginnings().entrySet().containsAll(beginningsBefore.entrySet())));
+                    needsOlderRecords
+                            || (missesOrIsLate(result.tally())
+                                    && (options.readSince().isPresent()
+                                            || !topics.beginnings()
+                                                    .entrySet()
+                                                    .containsAll(beginningsBefore.entrySet()))));
         } catch (SQLException e) {
             throw new CannotVerifyException("Cannot read the outbox: " + SqlErrors.firstLine(e), e);
         } catch (KafkaException e) {
@@ -105,7 +137,8 @@ public final class Verification {
             Comparison comparison,
             Map<TopicPartition, Long> endsBefore,
             RowsRead rows,
-            DeliveryState slots)
+            DeliveryState slots,
+            Focus focus)
             throws SQLException {
         Map<TopicPartition, Long> ends = topics.ends();
         boolean mayBeFirstEvent = options.eventId().isPresent() && slots == DeliveryState.BEHIND;
@@ -117,6 +150,7 @@ public final class Verification {
         boolean uuids = rows.tables().stream().allMatch(MappedTable::hasUuids);
         topics.read(
                 options.readSince(),
+                focus.offsets(),
                 progress,
                 batch -> batch.forEach(record -> {
                     TopicPartition partition = new TopicPartition(record.topic(), record.partition());
@@ -135,13 +169,15 @@ public final class Verification {
             SlotScope scope,
             DeliveryState slots,
             TopicRetention retention,
-            Unread unread) {
+            Unread unread,
+            boolean othersFound) {
         progress.say("comparing");
         Settlement settlement = new Settlement(
                 unread.openTransactions().isEmpty() ? settledUntilMicros(slots, rows) : Long.MIN_VALUE,
-                options.wholeTable());
+                options.wholeTable() && !othersFound);
         Tally tally = comparison.evaluate(settlement, topics.lanes());
-        List<String> notes = new Notes(options, rows, tally).all(scope, slots, retention.doubted(), comparison);
+        List<String> notes =
+                new Notes(options, rows, tally, othersFound).all(scope, slots, retention.doubted(), comparison);
         notes.addAll(unread.notes());
         if (options.eventId().isPresent()
                 && (tally.count(Kind.LOST) > 0 || (rows.rows() == 0 && tally.count(Kind.UNKNOWN) == 0))) {
@@ -162,7 +198,8 @@ public final class Verification {
                 rows.order(),
                 unread.isNothing() && rows.absentTypes().isEmpty() && !ordersNothing(tally) && !ambiguous,
                 notes,
-                comparison.held());
+                comparison.held(),
+                othersFound);
     }
 
     /** Where topic names come from the rows, an event without a row can be in a topic that was not read. */
@@ -179,7 +216,11 @@ public final class Verification {
     }
 
     private static boolean missesOrIsLate(Tally tally) {
-        return tally.count(Kind.LOST) + tally.count(Kind.NOT_RETAINED) + tally.count(Kind.OUT_OF_ORDER) > 0;
+        return misses(tally) || tally.count(Kind.OUT_OF_ORDER) > 0;
+    }
+
+    private static boolean misses(Tally tally) {
+        return tally.count(Kind.LOST) + tally.count(Kind.NOT_RETAINED) > 0;
     }
 
     /** A misspelt or constant {@code --order-by} would otherwise always be clean. */

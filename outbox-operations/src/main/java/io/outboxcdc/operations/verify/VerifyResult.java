@@ -11,7 +11,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * The result of a comparison. It is {@code complete} if all selected rows, types and topics were read, and a requested order was checked.
- * {@code held} counts the events on the way that wait after a dead letter. */
+ * {@code held} counts the events on the way that wait after a dead letter. {@code othersFound} says that rows were left out
+ * because their events had already been found. */
 public record VerifyResult(
         List<String> tables,
         Tally tally,
@@ -22,7 +23,8 @@ public record VerifyResult(
         OrderSource order,
         boolean complete,
         List<String> notes,
-        long held) {
+        long held,
+        boolean othersFound) {
 
     /** The verdict, each with the exit code of the command. */
     public enum Verdict {
@@ -67,7 +69,8 @@ public record VerifyResult(
     VerifyResult withNote(String note) {
         List<String> all = new ArrayList<>(notes);
         all.add(note);
-        return new VerifyResult(tables, tally, records, recordsWithoutId, topics, slots, order, complete, all, held);
+        return new VerifyResult(
+                tables, tally, records, recordsWithoutId, topics, slots, order, complete, all, held, othersFound);
     }
 
     public VerifyResult mapNotes(UnaryOperator<String> change) {
@@ -81,13 +84,14 @@ public record VerifyResult(
                 order,
                 complete,
                 notes.stream().map(change).toList(),
-                held);
+                held,
+                othersFound);
     }
 
     /** Why a result without faults is undecided. */
     public List<String> doubts() {
         List<String> doubts = new ArrayList<>();
-        if (tally.committed() == 0) {
+        if (tally.committed() == 0 && !othersFound) {
             doubts.add("there is no row to compare");
         }
         if (held > 0) {

@@ -13,6 +13,7 @@ import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.operations.topic.TopicLog;
 import io.outboxcdc.sql.internal.task.RowSecurity;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.topic.TopicLog;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.TopicPartition;
 

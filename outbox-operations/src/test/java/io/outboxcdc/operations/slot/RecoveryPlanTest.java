@@ -145,7 +145,7 @@ class RecoveryPlanTest {
     void recordsThatKafkaMayHaveRemovedNeedTheirOwnConsent(
             long uncertain, RecoveryOptions.@Nullable Removed choice, int refusals) {
         RecoveryOptions options =
-                new RecoveryOptions(Optional.empty(), true, Optional.ofNullable(choice), PAUSE, false);
+                new RecoveryOptions(Optional.empty(), true, Optional.ofNullable(choice), PAUSE, false, false);
         SlotReplay.Rehearsal rehearsal = new SlotReplay.Rehearsal(
                 10,
                 0,
@@ -178,7 +178,8 @@ class RecoveryPlanTest {
             int refusals) {
         RecoveryPlan plan = RecoveryPlan.of(
                         LOST,
-                        new RecoveryOptions(Optional.empty(), false, Optional.ofNullable(choice), PAUSE, unattended))
+                        new RecoveryOptions(
+                                Optional.empty(), false, Optional.ofNullable(choice), PAUSE, unattended, false))
                 .withRehearsal(new SlotReplay.Rehearsal(
                         202,
                         duplicates,
@@ -212,6 +213,6 @@ class RecoveryPlanTest {
     }
 
     private static RecoveryOptions options(boolean acceptLoss, boolean unattended) {
-        return new RecoveryOptions(Optional.empty(), acceptLoss, Optional.empty(), PAUSE, unattended);
+        return new RecoveryOptions(Optional.empty(), acceptLoss, Optional.empty(), PAUSE, unattended, false);
     }
 }

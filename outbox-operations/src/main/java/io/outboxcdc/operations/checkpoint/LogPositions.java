@@ -1,4 +1,4 @@
-package io.outboxcdc.operations.audit;
+package io.outboxcdc.operations.checkpoint;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -6,7 +6,7 @@ import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
-import io.outboxcdc.operations.verify.TopicLog;
+import io.outboxcdc.operations.topic.TopicLog;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -25,23 +25,23 @@ import java.util.stream.Collectors;
  *
  * @param topics by {@link Range#topicId()}, then by partition
  */
-record LogPositions(Map<String, Map<Integer, Entry>> topics) {
+public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
 
-    static final LogPositions NONE = new LogPositions(Map.of());
+    public static final LogPositions NONE = new LogPositions(Map.of());
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** {@code last} is the offset of the last record that was read, or -1, and {@code digest} identifies that record. */
-    record Entry(long next, long last, long digest) {
+    public record Entry(long next, long last, long digest) {
         static final Entry UNREAD = new Entry(0, -1, 0);
 
-        static Entry after(ConsumerRecord<?, ?> record) {
+        public static Entry after(ConsumerRecord<?, ?> record) {
             long id = HeaderText.of(record.headers(), HeaderText.ID).orElse("").hashCode();
             return new Entry(record.offset() + 1, record.offset(), (id << Integer.SIZE) ^ record.timestamp());
         }
     }
 
-    static LogPositions parse(String json) {
+    public static LogPositions parse(String json) {
         try {
             return JSON.readValue(json, LogPositions.class);
         } catch (JsonProcessingException e) {
@@ -50,12 +50,12 @@ record LogPositions(Map<String, Map<Integer, Entry>> topics) {
         }
     }
 
-    String json() {
+    public String json() {
         return JSON.valueToTree(this).toString();
     }
 
     /** The ends of these ranges. A partition keeps its last record unless {@code read} has a later one. */
-    LogPositions advance(List<Range> ranges, Map<TopicPartition, Entry> read) {
+    public LogPositions advance(List<Range> ranges, Map<TopicPartition, Entry> read) {
         Map<String, Map<Integer, Entry>> advanced = new TreeMap<>();
         for (Range range : ranges) {
             Entry last = read.getOrDefault(range.partition(), entry(range));
@@ -66,17 +66,18 @@ record LogPositions(Map<String, Map<Integer, Entry>> topics) {
     }
 
     /** 0 for a new or recreated topic. */
-    long next(Range range) {
+    public long next(Range range) {
         return entry(range).next();
     }
 
     /** Unlike {@link #next}, this is never past a truncation that {@link #holdIn} cannot see. */
-    long afterLastRecord(Range range) {
+    public long afterLastRecord(Range range) {
         return entry(range).last() + 1;
     }
 
     /** Whether Kafka still has what was read, apart from expiry, compaction and topics that the pipeline no longer uses. */
-    boolean holdIn(TopicLog log, List<Range> ranges, EventTopics current) throws SQLException, InterruptedException {
+    public boolean holdIn(TopicLog log, List<Range> ranges, EventTopics current)
+            throws SQLException, InterruptedException {
         Set<String> existing = ranges.stream().map(Range::topicId).collect(Collectors.toSet());
         for (Map.Entry<String, Map<Integer, Entry>> topic : topics.entrySet()) {
             if (!existing.contains(topic.getKey())

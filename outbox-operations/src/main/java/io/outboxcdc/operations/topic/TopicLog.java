@@ -1,4 +1,4 @@
-package io.outboxcdc.operations.verify;
+package io.outboxcdc.operations.topic;
 
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A pipeline's topics, as a {@link WindowComparison} reads them. */
+/** A pipeline's topics, as the audit and the repairs read them. */
 public interface TopicLog extends AutoCloseable {
 
     /** Also true if the settings are unknown. */
@@ -29,8 +29,20 @@ public interface TopicLog extends AutoCloseable {
 
     boolean isHidden(String topic);
 
-    /** What the partitions hold once their open transactions have ended. Throws {@link CannotVerifyException} if one stays open. */
+    /** What the partitions hold once their open transactions have ended. Fails if one stays open. */
     List<Range> ranges() throws InterruptedException;
+
+    /** What these topics hold now, without waiting for transactions. */
+    default List<Range> ranges(Set<String> topics) throws InterruptedException {
+        return ranges().stream()
+                .filter(range -> topics.contains(range.partition().topic()))
+                .toList();
+    }
+
+    /** May skip the records before the first one with this time or a later one. */
+    default List<Range> since(List<Range> ranges, Instant time) {
+        return ranges;
+    }
 
     /** Omits the topics whose settings cannot be read. */
     Map<String, Config> configs(Set<String> topics) throws InterruptedException;

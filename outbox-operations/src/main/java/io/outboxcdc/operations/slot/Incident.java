@@ -1,0 +1,176 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.operations.checkpoint.Checkpoints;
+import io.outboxcdc.operations.checkpoint.VerifiedHistory;
+import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.replay.RowSurvey;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.verify.Focus;
+import io.outboxcdc.operations.verify.TopicCleanup;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the rows that an incident affects, so that the other steps of a recovery reach them by id. It scans the outbox twice: for the
+ * plan, and for newer rows once a slot captures all further ones. Each fallback to an earlier checkpoint adds a scan. Not thread-safe.
+ */
+public final class Incident {
+
+    private final Connection connection;
+    private final OutboxTables outbox;
+    private final RecoveryKafka kafka;
+    private final Optional<Instant> since;
+    private final RowSurvey survey;
+    private final AffectedRows affected;
+    private VerifiedHistory verified = VerifiedHistory.NONE;
+    private EventTopics searched;
+
+    private boolean scanned;
+
+    /** Uses a connection in auto-commit mode. {@code since} and {@code oldestOpen} are those of {@link MissingEvents}. */
+    public Incident(
+            Connection connection,
+            String slot,
+            OutboxTables outbox,
+            RecoveryKafka kafka,
+            Optional<Instant> since,
+            long oldestOpen)
+            throws SQLException {
+        List<MappedTable> tables = outbox.selected(connection);
+        this.connection = connection;
+        this.outbox = outbox;
+        this.kafka = kafka;
+        this.since = since;
+        this.searched = kafka.topics();
+        this.survey = new RowSurvey(
+                connection,
+                tables,
+                order -> since.map(time -> MissingEvents.isCandidate(order, slot, time, oldestOpen))
+                        .orElse(Shard.of(slot).filter()));
+        this.affected = new AffectedRows(connection, tables);
+    }
+
+    /** Leaves out what the audit has verified, unless it read other topics. Call it before the first comparison. */
+    public void useCheckpoints(String slot) throws SQLException, InterruptedException {
+        Checkpoints all =
+                Checkpoints.ofCurrentRouting(connection, outbox.selected(connection), slot, outbox.pipeline());
+        if (!all.isEmpty() && same(kafka.topics(), EventTopics.of(outbox.pipeline()))) {
+            verified = validate(all);
+        }
+    }
+
+    /** The last of these is the one in use. */
+    public Checkpoints checkpoints() {
+        return verified.checkpoints();
+    }
+
+    /** Reads Kafka, and the outbox unless that has been done. Returns the event topics that were read. */
+    List<String> compare() throws SQLException, InterruptedException {
+        List<String> topicsRead;
+        do {
+            if (!scanned) {
+                kafka.progress().say("reading the outbox");
+                survey.scan(verified);
+                scanned = true;
+            }
+            searched = topicsOfRows();
+            topicsRead = kafka.read(
+                    searched,
+                    log -> PublishedIdTable.load(
+                            connection, log, searched, stretchesWithRows(), since, kafka.progress()));
+        } while (!findAffectedRows());
+        return topicsRead;
+    }
+
+    /** Call it once the connector has stopped and the slot exists. */
+    void addNewRows() throws SQLException, InterruptedException {
+        survey.addNewRows();
+        if (!same(searched, topicsOfRows()) || !findAffectedRows()) {
+            compare();
+        }
+    }
+
+    AffectedRows affected() {
+        return affected;
+    }
+
+    /** After a failover, the slot can hold verified rows, whose records were not read. */
+    void accountForVerified(ReplayQueue queue) throws SQLException {
+        PublishedIdTable.addDelivered(
+                connection, queue, "NOT " + verified.lacks("row_xact") + " AND " + affected.omit(queue));
+    }
+
+    Map<String, TopicCleanup> cleanupByType() throws SQLException, InterruptedException {
+        Map<String, Set<String>> routes = outbox.topicsByType(connection, survey::types);
+        return kafka.read(searched, log -> TopicCleanup.read(log, searched, routes));
+    }
+
+    /** Whether verifying only the affected rows is less work than verifying all. */
+    boolean savesWork() {
+        return scanned || !checkpoints().isEmpty();
+    }
+
+    /** What is left to verify; empty if no event was found that could be left out. */
+    Optional<Focus> rest() throws SQLException, InterruptedException {
+        if (!scanned) {
+            compare();
+        }
+        String note =
+                "Only rows that were missing, duplicated, dead-lettered or replayed were compared again. To check the order of all, run outboxctl verify.";
+        if (!checkpoints().isEmpty()) {
+            return Optional.of(new Focus(affected::condition, checkpoints().starts(), Instant.MIN, List.of(note)));
+        }
+        return hasRows("true")
+                ? Optional.of(new Focus(affected::condition, Map.of(), Instant.MIN, List.of(note)))
+                : Optional.empty();
+    }
+
+    /** Returns false after falling back to an earlier checkpoint. Kafka can lose records at any time, so each call asks it again. */
+    private boolean findAffectedRows() throws SQLException, InterruptedException {
+        kafka.progress().say("comparing");
+        VerifiedHistory usable = validate(affected.find(checkpoints()));
+        scanned = !usable.isShorterThan(verified);
+        verified = usable;
+        return scanned;
+    }
+
+    private VerifiedHistory validate(Checkpoints candidates) throws SQLException, InterruptedException {
+        return candidates.isEmpty()
+                ? VerifiedHistory.NONE
+                : kafka.read(kafka.topics(), log -> VerifiedHistory.of(candidates, log, kafka.topics()));
+    }
+
+    private List<VerifiedHistory.Stretch> stretchesWithRows() throws SQLException {
+        List<VerifiedHistory.Stretch> stretches = new ArrayList<>();
+        for (VerifiedHistory.Stretch stretch : verified.stretches()) {
+            if (stretch.until().isEmpty() || hasRows(stretch.contains().apply("xact"))) {
+                stretches.add(stretch);
+            }
+        }
+        return stretches;
+    }
+
+    private boolean hasRows(String condition) throws SQLException {
+        return Sql.isTrue(connection, "EXISTS (SELECT FROM " + RowSurvey.TABLE + " WHERE own AND " + condition + ")");
+    }
+
+    private EventTopics topicsOfRows() throws SQLException {
+        return outbox.narrow(connection, kafka.topics(), false, survey::types);
+    }
+
+    private static boolean same(EventTopics one, EventTopics other) {
+        return one.events().pattern().equals(other.events().pattern())
+                && one.deadLetters().equals(other.deadLetters());
+    }
+}
