@@ -1,0 +1,58 @@
+package io.outboxcdc.it.platforms.brokers;
+
+import io.outboxcdc.it.RequiresProgram;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+import java.nio.file.Path;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** NATS JetStream, and the engine's behaviour that is the same with any broker. */
+@Tag("full")
+@RequiresProgram(value = "nats-server", installedInCi = false)
+@EnabledIfSystemProperty(named = ServerPipeline.HOME, matches = ".+")
+class NatsIT extends BrokerContract {
+
+    @Override
+    TestBroker newBroker(Path folder) {
+        return new NatsBroker(folder);
+    }
+
+    @Override
+    String accentedValue() {
+        return "=?UTF-8?B?Wm/Dqw==?=";
+    }
+
+    @Test
+    void debeziumsConnectorClassDeliversAndKeepsTheSameRows() throws Exception {
+        pipeline.configure(text -> text.replace(
+                "io.outboxcdc.router.OutboxConnector", "io.debezium.connector.postgresql.PostgresConnector"));
+
+        deliversAnyRow();
+    }
+
+    @Test
+    void holdIsRefusedAtTheStart() throws Exception {
+        pipeline.configure(text -> text.replace("event=dead-letter", "event=hold"));
+
+        assertThat(pipeline.engine.run()).contains("HOLD_UNSUPPORTED", "needs Kafka Connect");
+    }
+
+    @Test
+    void aWaitingInstanceTakesOverAtTheLatestOffset() throws Exception {
+        pipeline.deliver();
+        Daemon successor = pipeline.newEngine();
+        successor.start();
+        successor.await(() -> successor.log().contains("SLOT_IN_USE"));
+        pipeline.write(1, 2, "NULL");
+        pipeline.deliver();
+
+        pipeline.engine.kill();
+        pipeline.write(3, 3, "NULL");
+        successor.await(pipeline.caughtUp());
+
+        assertThat(bodies("events")).containsExactly("1", "2", "3");
+    }
+}

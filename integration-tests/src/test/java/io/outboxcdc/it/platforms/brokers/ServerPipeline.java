@@ -1,0 +1,217 @@
+package io.outboxcdc.it.platforms.brokers;
+
+import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.it.ReservedPorts;
+import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.sql.PostgresVersion;
+import io.outboxcdc.it.sql.TestServer;
+import org.awaitility.Awaitility;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** PostgreSQL, Debezium Server and a broker, installed from the files of {@code init}. */
+final class ServerPipeline implements AutoCloseable {
+
+    /** The system property with the unpacked distribution. {@code debezium.server.java} names a JDK 21 or later. */
+    static final String HOME = "debezium.server.home";
+
+    final TestBroker broker;
+    final Daemon engine;
+    final Daemon monitor;
+
+    private final Path folder;
+    private final String jvmOptions;
+    private final int databasePort = ReservedPorts.next();
+    private final int monitorPort = ReservedPorts.next();
+    private final String url = "jdbc:postgresql://127.0.0.1:" + databasePort + "/postgres?user=postgres";
+    private final Map<String, String> environment = new HashMap<>();
+    private final List<Daemon> engines = new ArrayList<>();
+    private TestServer database;
+
+    ServerPipeline(Path folder, TestBroker broker, String jvmOptions) throws IOException {
+        this.jvmOptions = jvmOptions;
+        this.folder = folder;
+        this.broker = broker;
+        Map.of(
+                        "DB_HOST",
+                        "127.0.0.1",
+                        "DB_PORT",
+                        "" + databasePort,
+                        "DB_NAME",
+                        "postgres",
+                        "DB_PASSWORD",
+                        "cdc-secret",
+                        "MONITOR_PASSWORD",
+                        "monitor-secret",
+                        "MAINTENANCE_PASSWORD",
+                        "maintenance-secret")
+                .forEach((name, value) -> environment.put("OUTBOX_BILLING_" + name, value));
+        environment.putAll(Map.of("JDBC_URL", url, "NATS_URL", broker.url(), "RABBITMQ_URL", broker.url()));
+        engine = newEngine();
+        monitor = new Daemon(
+                folder,
+                environment,
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                TestHome.path() + "/monitoring/target/slot-monitor.jar",
+                "slot-monitor.properties");
+        database = startDatabase();
+    }
+
+    /** Starts everything but the engine and the monitor. The outbox is in the schema {@code Shop}. */
+    void install() throws Exception {
+        outboxctl(
+                0,
+                "init " + folder + " --name billing --schema Shop --inbox-table public.inbox --broker "
+                        + broker.name());
+        outboxctl(0, "schema apply " + folder + " --set-passwords");
+        Files.writeString(
+                folder.resolve("slot-monitor.properties"),
+                "http.address=127.0.0.1\nhttp.port=" + monitorPort,
+                StandardOpenOption.APPEND);
+        broker.start();
+        broker.define();
+    }
+
+    /** Another installation with the same configuration. Links leave the distribution unchanged. */
+    Daemon newEngine() throws IOException {
+        Path original = Path.of(System.getProperty(HOME));
+        Path home = folder.resolve("engine-" + engines.size());
+        Files.createDirectories(home.resolve("lib"));
+        Files.createDirectories(home.resolve("config"));
+        try (Stream<Path> top = Files.list(original);
+                Stream<Path> jars = Files.list(original.resolve("lib"))) {
+            for (Path file : Stream.concat(top, jars).toList()) {
+                Path link = home.resolve(original.relativize(file));
+                if (Files.notExists(link)) {
+                    Files.createSymbolicLink(link, file);
+                }
+            }
+        }
+        String jar = "smt-outbox-router-" + TestHome.projectVersion() + ".jar";
+        Files.copy(TestHome.path().resolve("smt-outbox-router/target/" + jar), home.resolve("lib/" + jar));
+        Files.createSymbolicLink(
+                home.resolve("config/application.properties"), folder.resolve("application.properties"));
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.put("JAVA_HOME", System.getProperty("debezium.server.java", System.getProperty("java.home")));
+        // Its libraries must not look for a Kubernetes cluster or a cloud's metadata service.
+        variables.putAll(Map.of("AWS_EC2_METADATA_DISABLED", "true", "NO_GCE_CHECK", "true"));
+        variables.put(
+                "JAVA_OPTS",
+                "--add-opens=java.base/java.lang=ALL-UNNAMED -Dkubernetes.disable.autoConfig=true"
+                        + " -Dkubernetes.auth.tryKubeConfig=false -Dkubernetes.auth.tryServiceAccount=false"
+                        + " -Xmx512m -Dquarkus.http.port=0 " + jvmOptions);
+        Daemon created = new Daemon(home, variables, "bash", "run.sh");
+        engines.add(created);
+        return created;
+    }
+
+    void configure(UnaryOperator<String> edit) throws IOException {
+        Path file = folder.resolve("application.properties");
+        Files.writeString(file, edit.apply(Files.readString(file)));
+    }
+
+    String outboxctl(int exitCode, String arguments) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output);
+        assertThat(Outboxctl.run(environment, writer, writer, arguments.strip().split("\\s+")))
+                .as("%s", output)
+                .isEqualTo(exitCode);
+        return output.toString();
+    }
+
+    String monitorPage(String path) throws IOException {
+        try (InputStream page =
+                URI.create("http://127.0.0.1:" + monitorPort + path).toURL().openStream()) {
+            return new String(page.readAllBytes(), UTF_8);
+        }
+    }
+
+    Connection connect() throws SQLException {
+        return DriverManager.getConnection(url + "&currentSchema=%22Shop%22");
+    }
+
+    /** Returns the first column of the result, if there is one. */
+    List<String> sql(String text) throws SQLException {
+        List<String> values = new ArrayList<>();
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
+            if (statement.execute(text)) {
+                ResultSet rows = statement.getResultSet();
+                while (rows.next()) {
+                    values.add(rows.getString(1));
+                }
+            }
+        }
+        return values;
+    }
+
+    /** Writes events whose payload is their number {@code n}. {@code headers} is an SQL expression. */
+    void write(int first, int last, String headers) throws SQLException {
+        sql("INSERT INTO outbox (aggregate_type, aggregate_id, event_type, payload, headers)"
+                + " SELECT 'order', n %% 97, 'Placed', to_jsonb(n), %s FROM generate_series(%s, %s) n"
+                        .formatted(headers, first, last));
+    }
+
+    /** Whether the slot has confirmed all that was written before this call. */
+    Callable<Boolean> caughtUp() throws SQLException {
+        String end = sql("SELECT pg_current_wal_insert_lsn()").get(0);
+        return () -> !sql("SELECT 1 FROM pg_replication_slots WHERE confirmed_flush_lsn >= '" + end + "'")
+                .isEmpty();
+    }
+
+    void deliver() throws Exception {
+        engine.start();
+        engine.await(caughtUp());
+    }
+
+    void killEngine() {
+        engine.kill();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() ->
+                        sql("SELECT 1 FROM pg_replication_slots WHERE active").isEmpty());
+    }
+
+    void crashDatabase() throws IOException {
+        database.kill();
+        database = startDatabase();
+    }
+
+    private TestServer startDatabase() throws IOException {
+        return TestServer.start(
+                PostgresVersion.PG18, folder.resolve("postgres"), Map.of("port", "" + databasePort), Map.of());
+    }
+
+    @Override
+    public void close() throws IOException {
+        engines.forEach(Daemon::kill);
+        monitor.kill();
+        broker.kill();
+        database.close();
+    }
+}
