@@ -1,0 +1,152 @@
+package io.outboxcdc.it.platforms;
+
+import io.outboxcdc.it.MySqlPipeline;
+import io.outboxcdc.it.MySqlPipeline.Message;
+import io.outboxcdc.it.MySqlServer.Flavor;
+import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.stack.JvmProfile;
+import io.outboxcdc.stack.StackProcess;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import static io.outboxcdc.it.MySqlPipeline.EVENTS;
+import static io.outboxcdc.it.MySqlPipeline.LETTERS;
+import static io.outboxcdc.it.MySqlPipeline.insert;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Compares Kafka with the committed rows after crashes, a reconnect and a purged binlog. */
+@Tag("full")
+@RequiresProgram({"mariadbd", "mariadb"})
+class MySqlFaultsIT {
+
+    private static final int ROUND = 5_000;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void mariaDbLosesNothing() throws Exception {
+        losesNothing(Flavor.MARIADB);
+    }
+
+    @Test
+    void mySqlLosesNothing() throws Exception {
+        losesNothing(Flavor.MYSQL);
+    }
+
+    private void losesNothing(Flavor flavor) throws Exception {
+        try (MySqlPipeline pipeline = new MySqlPipeline(flavor, folder)) {
+            pipeline.start(JvmProfile.QUICK_START);
+            pipeline.server.sql(insert(0, ROUND));
+            // Reconnects after seconds instead of a minute.
+            pipeline.settings.put("connect.keep.alive.interval.ms", "4000");
+            pipeline.deploy();
+            assertDelivered(pipeline, ROUND);
+
+            StackProcess worker = pipeline.stack().connectProcess();
+            StackProcess broker = pipeline.stack().kafkaProcess();
+            crashWhileWriting(pipeline, ROUND, worker::kill, worker::start);
+            crashWhileWriting(pipeline, 2 * ROUND, broker::kill, broker::start);
+            crashWhileWriting(pipeline, 3 * ROUND, pipeline.server::close, pipeline.server::start);
+            pauseWithinATransaction(pipeline, 4 * ROUND, 7 * ROUND);
+            recoversFromAPurge(pipeline, 7 * ROUND);
+        }
+    }
+
+    private interface Restart {
+        void run() throws Exception;
+    }
+
+    private static void crashWhileWriting(MySqlPipeline pipeline, int from, Runnable kill, Restart restart)
+            throws Exception {
+        int to = from + ROUND;
+        FutureTask<String> writer = new FutureTask<>(() -> pipeline.server.sql(transactions(from, to)));
+        new Thread(writer).start();
+        pipeline.awaitIds(LETTERS, from / 100 + 10);
+        assertThat(writer).isNotDone();
+        kill.run();
+        restart.run();
+        await().atMost(Duration.ofMinutes(1)).until(writer::isDone);
+        // The writer fails with the database, and resumes after the last committed row.
+        pipeline.server.sql(transactions(Integer.parseInt(pipeline.server.sql("SELECT count(*) FROM outbox")), to));
+        assertDelivered(pipeline, to);
+    }
+
+    private static String transactions(int from, int to) {
+        return IntStream.iterate(from, n -> n < to, n -> n + 50)
+                .mapToObj(n -> "BEGIN;" + insert(n, n + 10) + "DO SLEEP(0.06);" + insert(n + 10, n + 50) + "COMMIT;")
+                .collect(Collectors.joining());
+    }
+
+    /** The transaction overfills the connector's queue, and the blocked binlog client then considers its connection lost. */
+    private static void pauseWithinATransaction(MySqlPipeline pipeline, int from, int to) throws Exception {
+        ConnectRest connect = pipeline.stack().connect();
+        connect.pause("outbox");
+        await().until(() ->
+                connect.status("outbox").orElseThrow().tasks().get(0).state().equals("PAUSED"));
+        Path log = pipeline.stack().connectProcess().log();
+        int logged = Files.readString(log).length();
+
+        pipeline.server.sql("BEGIN;" + insert(from, from + 10) + "SAVEPOINT s;" + insert(from + 10, to) + "COMMIT;");
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> Files.readString(log).indexOf("Trying to restore lost connection", logged) > 0);
+        connect.resume("outbox");
+
+        assertDelivered(pipeline, to);
+    }
+
+    private static void recoversFromAPurge(MySqlPipeline pipeline, int from) throws Exception {
+        ConnectRest connect = pipeline.stack().connect();
+        connect.stop("outbox");
+        // The restart ends the server's thread for the connector, which would keep its file from being purged.
+        pipeline.server.close();
+        pipeline.server.start();
+        pipeline.server.sql(insert(from, from + 100) + "FLUSH BINARY LOGS;");
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> pipeline.server
+                                .sql("PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY; SHOW BINARY LOGS")
+                                .lines()
+                                .count()
+                        == 1);
+        pipeline.server.sql(insert(from + 100, from + 200));
+
+        connect.resume("outbox");
+        await().atMost(Duration.ofSeconds(45))
+                .until(() -> connect.status("outbox").orElseThrow().hasFailed());
+        assertThat(pipeline.read(EVENTS)).noneMatch(event -> Integer.parseInt(event.id()) >= from);
+
+        connect.stop("outbox");
+        connect.deleteOffsets("outbox");
+        connect.resume("outbox");
+        assertDelivered(pipeline, from + 200);
+    }
+
+    private static void assertDelivered(MySqlPipeline pipeline, int rows) {
+        assertThat(firstCopies(pipeline.awaitIds(LETTERS, rows / 100)))
+                .isEqualTo(byAggregate(IntStream.range(0, rows).filter(MySqlPipeline::isInvalid)));
+        assertThat(firstCopies(pipeline.awaitIds(EVENTS, rows - rows / 100)))
+                .isEqualTo(byAggregate(IntStream.range(0, rows).filter(n -> !MySqlPipeline.isInvalid(n))));
+    }
+
+    private static Map<Integer, List<Integer>> firstCopies(List<Message> messages) {
+        return byAggregate(messages.stream()
+                .mapToInt(message -> Integer.parseInt(message.id()))
+                .distinct());
+    }
+
+    private static Map<Integer, List<Integer>> byAggregate(IntStream numbers) {
+        return numbers.boxed().collect(Collectors.groupingBy(n -> n % 50));
+    }
+}
