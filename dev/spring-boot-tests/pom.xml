@@ -151,6 +151,13 @@
 
   <profiles>
     <profile>
+      <id>benchmarks</id>
+      <properties>
+        <it.groups>benchmark</it.groups>
+        <it.excluded.groups/>
+      </properties>
+    </profile>
+    <profile>
       <id>full</id>
       <dependencies>
         <!-- For the build order only: the test runs ./outboxctl up. -->

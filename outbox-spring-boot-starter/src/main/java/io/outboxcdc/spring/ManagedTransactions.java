@@ -1,5 +1,6 @@
 package io.outboxcdc.spring;
 
+import io.outboxcdc.client.internal.CheckedCommit;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
 import javax.sql.DataSource;
 
 /**
@@ -52,7 +54,7 @@ final class ManagedTransactions extends AbstractDataSource {
         try {
             return (Connection) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
-                    new Class<?>[] {Connection.class},
+                    new Class<?>[] {Connection.class, CheckedCommit.class},
                     new Boundary(status, TransactionTracker.requireWritable(dataSource)));
         } catch (RuntimeException e) {
             manager.rollback(status);
@@ -79,6 +81,7 @@ final class ManagedTransactions extends AbstractDataSource {
     private final class Boundary implements InvocationHandler, TransactionSynchronization {
         private final TransactionStatus status;
         private final Connection connection;
+        private CheckedCommit.Check check = statement -> statement.execute("SELECT 1");
         private boolean committed;
         private boolean connected = true;
 
@@ -100,6 +103,7 @@ final class ManagedTransactions extends AbstractDataSource {
             }
             try {
                 if (name.equals("commit")) {
+                    check = arguments == null ? check : (CheckedCommit.Check) arguments[0];
                     commit();
                 } else if (name.equals("close") || (name.equals("rollback") && arguments == null)) {
                     manager.rollback(status);
@@ -142,7 +146,11 @@ final class ManagedTransactions extends AbstractDataSource {
         /** If an earlier callback swallowed an SQL error, PostgreSQL would turn COMMIT into a silent rollback. */
         @Override
         public void beforeCommit(boolean readOnly) {
-            new JdbcTemplate(dataSource).execute("SELECT 1");
+            // The template also enforces the transaction's timeout.
+            new JdbcTemplate(dataSource).execute((Statement statement) -> {
+                check.run(statement);
+                return true;
+            });
         }
     }
 }

@@ -3,12 +3,14 @@ package io.outboxcdc.client.inbox;
 import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 
 /**
@@ -80,12 +82,20 @@ public final class Inbox {
      * @throws SQLException if the statement fails; roll back the transaction
      */
     public boolean claim(Connection connection, String messageId) throws SQLException {
+        return claim(connection, messageId, new RoundTrip());
+    }
+
+    private boolean claim(Connection connection, String messageId, RoundTrip following) throws SQLException {
         requireTransaction(connection);
-        try (PreparedStatement statement = connection.prepareStatement(CLAIM.formatted(table.sql(), DURABLE_COMMIT))) {
-            statement.setString(1, consumer);
-            statement.setString(2, messageId);
-            return statement.executeUpdate() == 1;
-        }
+        AtomicBoolean first = new AtomicBoolean();
+        new RoundTrip()
+                .add(
+                        CLAIM.formatted(table.sql(), DURABLE_COMMIT),
+                        Arrays.asList(consumer, messageId),
+                        executed -> first.set(executed.getUpdateCount() == 1))
+                .then(following)
+                .run(connection);
+        return first.get();
     }
 
     /**
@@ -96,32 +106,29 @@ public final class Inbox {
      * @throws SQLException if the statement fails; roll back the transaction
      */
     public Set<String> claimAll(Connection connection, Collection<String> messageIds) throws SQLException {
+        return claimAll(connection, messageIds, new RoundTrip());
+    }
+
+    /** Also runs {@code following}, after the claim and in its round trip. */
+    Set<String> claimAll(Connection connection, Collection<String> messageIds, RoundTrip following)
+            throws SQLException {
         requireTransaction(connection);
         if (messageIds.isEmpty()) {
             return new HashSet<>();
         }
-        try (PreparedStatement statement = connection.prepareStatement(claimAllSql())) {
-            statement.setString(1, consumer);
-            statement.setArray(2, connection.createArrayOf("text", messageIds.toArray()));
-            statement.execute();
-            return claimedIds(statement, messageIds);
-        }
-    }
-
-    /** Its parameters are the consumer and an array of ids. */
-    String claimAllSql() {
-        return CLAIM_ALL.formatted(table.sql(), DURABLE_COMMIT);
-    }
-
-    /** Reads the result of {@link #claimAllSql}. */
-    static Set<String> claimedIds(PreparedStatement executed, Collection<String> messageIds) throws SQLException {
         Set<String> all = new HashSet<>(messageIds);
         Set<String> claimed = new HashSet<>();
-        try (ResultSet row = executed.getResultSet()) {
-            while (row.next()) {
-                claimed.add(requireUnchanged(row.getString(1), all));
-            }
-        }
+        List<Object> parameters = List.of(consumer, connection.createArrayOf("text", messageIds.toArray()));
+        new RoundTrip()
+                .add(CLAIM_ALL.formatted(table.sql(), DURABLE_COMMIT), parameters, executed -> {
+                    try (ResultSet row = executed.getResultSet()) {
+                        while (row.next()) {
+                            claimed.add(requireUnchanged(row.getString(1), all));
+                        }
+                    }
+                })
+                .then(following)
+                .run(connection);
         return claimed;
     }
 
@@ -146,11 +153,13 @@ public final class Inbox {
      */
     public boolean handleOnce(DataSource dataSource, String messageId, Effect effect) throws Exception {
         try (Transaction transaction = Transaction.begin(dataSource)) {
-            boolean first = claim(transaction.connection(), messageId);
+            boolean first = claim(transaction.connection(), messageId, transaction.commitGuard());
             if (first) {
                 effect.apply(transaction.forHandlers());
+                transaction.commit();
+            } else {
+                transaction.rollBack();
             }
-            transaction.commit();
             return first;
         }
     }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -20,6 +21,9 @@ import javax.sql.DataSource;
  * still storing the same message, so the check then sees that message.
  */
 final class Intake {
+
+    /** The driver reads only after it has sent everything. Beyond this, the lanes and the claim's result could fill both socket buffers. */
+    private static final int MAX_PIPELINED_MESSAGES = 500;
 
     private final DataSource dataSource;
     private final Inbox inbox;
@@ -175,7 +179,8 @@ final class Intake {
         unstored = new UnstoredFailure(message.id(), failure);
         boolean claimed;
         try (Transaction transaction = Transaction.begin(dataSource)) {
-            claimed = !claim(transaction.connection(), List.of(message)).isEmpty();
+            claimed = !claim(transaction.connection(), List.of(message), new RoundTrip())
+                    .isEmpty();
             if (claimed) {
                 store.storeFailed(transaction.connection(), message, failure.reason());
             }
@@ -200,13 +205,11 @@ final class Intake {
         int fresh;
         try (Transaction transaction = Transaction.begin(dataSource)) {
             Connection connection = transaction.connection();
-            List<InboxMessage> claimed = claim(connection, messages);
+            Set<UUID> held = new HashSet<>();
+            List<InboxMessage> claimed = storeFirst
+                    ? claim(connection, messages, new RoundTrip())
+                    : claimForHandlers(transaction, messages, held);
             fresh = claimed.size();
-            Set<UUID> held = storeFirst || claimed.isEmpty()
-                    ? Set.of()
-                    : store.heldLanes(
-                            connection,
-                            claimed.stream().map(InboxMessage::lane).distinct().toList());
             List<InboxMessage> toHandle = new ArrayList<>();
             claimed.forEach(message -> (storeFirst || held.contains(message.lane()) ? toStore : toHandle).add(message));
             if (!toStore.isEmpty()) {
@@ -231,8 +234,20 @@ final class Intake {
         return !toStore.isEmpty();
     }
 
-    private List<InboxMessage> claim(Connection connection, List<InboxMessage> messages) throws SQLException {
-        Set<String> claimed = claims.claim(connection, messages);
+    private List<InboxMessage> claimForHandlers(Transaction transaction, List<InboxMessage> messages, Set<UUID> held)
+            throws SQLException {
+        RoundTrip preparation = store.findHeldLanes(messages, held).then(transaction.commitGuard());
+        if (messages.size() <= MAX_PIPELINED_MESSAGES) {
+            return claim(transaction.connection(), messages, preparation);
+        }
+        List<InboxMessage> claimed = claim(transaction.connection(), messages, new RoundTrip());
+        preparation.run(transaction.connection());
+        return claimed;
+    }
+
+    private List<InboxMessage> claim(Connection connection, List<InboxMessage> messages, RoundTrip following)
+            throws SQLException {
+        Set<String> claimed = claims.claim(connection, messages, following);
         // Removing the id keeps only the first of several messages that share it.
         return messages.stream().filter(message -> claimed.remove(message.id())).toList();
     }

@@ -11,7 +11,6 @@ import java.sql.Timestamp;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -78,19 +77,20 @@ final class MessageStore {
         this.retry = retry;
     }
 
-    /** Returns those of the given lanes that have stored messages. */
-    Set<UUID> heldLanes(Connection connection, Collection<UUID> lanes) throws SQLException {
-        Set<UUID> held = new HashSet<>();
-        try (PreparedStatement statement = connection.prepareStatement(HELD_LANES.formatted(messageTable))) {
-            statement.setArray(1, connection.createArrayOf("uuid", lanes.toArray()));
-            statement.setString(2, consumer);
-            try (ResultSet row = statement.executeQuery()) {
+    /** A query that adds to {@code held} those of the messages' lanes that have stored messages. */
+    RoundTrip findHeldLanes(List<InboxMessage> messages, Set<UUID> held) {
+        String[] lanes = messages.stream()
+                .map(InboxMessage::lane)
+                .distinct()
+                .map(UUID::toString)
+                .toArray(String[]::new);
+        return new RoundTrip().add(HELD_LANES.formatted(messageTable), List.of(lanes, consumer), executed -> {
+            try (ResultSet row = executed.getResultSet()) {
                 while (row.next()) {
                     held.add(row.getObject(1, UUID.class));
                 }
             }
-        }
-        return held;
+        });
     }
 
     /** Appends messages to their lanes. A message that is already stored keeps its position. */

@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,13 +80,13 @@ final class OffsetTable {
     private final DataSource dataSource;
     private final Inbox inbox;
     private final String table;
-    private final String claimAndExtend;
+    private final String extendSql;
 
     OffsetTable(DataSource dataSource, Inbox inbox) {
         this.dataSource = dataSource;
         this.inbox = inbox;
         this.table = inbox.table().related("offset").sql();
-        this.claimAndExtend = inbox.claimAllSql() + "; " + EXTEND.formatted(table, SEGMENT_OFFSETS);
+        this.extendSql = EXTEND.formatted(table, SEGMENT_OFFSETS);
     }
 
     Snapshot read(Set<TopicPartition> partitions) throws SQLException {
@@ -98,39 +99,20 @@ final class OffsetTable {
         }
     }
 
-    /**
-     * Claims messages and extends their ranges, in one round trip and in the caller's transaction.
-     *
-     * @return the ids that were not claimed before
-     * @throws SQLException also if the database has lost part of a range, or another consumer has advanced it to a later segment
-     */
-    Set<String> claim(Connection connection, List<String> ids, List<Extension> extensions) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(claimAndExtend)) {
-            statement.setString(1, inbox.consumer());
-            statement.setArray(2, connection.createArrayOf("text", ids.toArray()));
-            bindPartitions(
-                    statement, 3, extensions.stream().map(Extension::partition).toList());
-            statement.setObject(
-                    6,
-                    extensions.stream()
-                            .map(each -> each.range().id().toString())
-                            .toArray(String[]::new));
-            statement.setObject(
-                    7,
-                    extensions.stream().mapToLong(each -> each.range().next()).toArray());
-            statement.setObject(
-                    8, extensions.stream().mapToLong(Extension::next).toArray());
-            statement.setObject(
-                    9, extensions.stream().mapToLong(Extension::segment).toArray());
-            statement.execute();
-            Set<String> claimed = Inbox.claimedIds(statement, ids);
-            statement.getMoreResults();
-            requireComplete(statement, extensions);
-            return claimed;
-        }
+    /** Extends ranges. It fails if the database has lost part of one, or another consumer has advanced it to a later segment. */
+    RoundTrip extend(List<Extension> extensions) {
+        List<Object> parameters =
+                keysOf(extensions.stream().map(Extension::partition).toList());
+        parameters.add(
+                extensions.stream().map(each -> each.range().id().toString()).toArray(String[]::new));
+        parameters.add(
+                extensions.stream().mapToLong(each -> each.range().next()).toArray());
+        parameters.add(extensions.stream().mapToLong(Extension::next).toArray());
+        parameters.add(extensions.stream().mapToLong(Extension::segment).toArray());
+        return new RoundTrip().add(extendSql, parameters, executed -> requireComplete(executed, extensions));
     }
 
-    private static void requireComplete(PreparedStatement executed, List<Extension> extensions) throws SQLException {
+    private static void requireComplete(Statement executed, List<Extension> extensions) throws SQLException {
         Map<UUID, Long> starts = new HashMap<>();
         try (ResultSet row = executed.getResultSet()) {
             while (row.next()) {
@@ -166,26 +148,25 @@ final class OffsetTable {
     private Map<TopicPartition, List<OffsetRange>> ranges(Connection connection, Set<TopicPartition> partitions)
             throws SQLException {
         Map<TopicPartition, List<OffsetRange>> ranges = new HashMap<>();
-        try (PreparedStatement statement = connection.prepareStatement(READ.formatted(table))) {
-            bindPartitions(statement, 1, List.copyOf(partitions));
-            try (ResultSet row = statement.executeQuery()) {
+        RoundTrip.ResultReader reader = executed -> {
+            try (ResultSet row = executed.getResultSet()) {
                 while (row.next()) {
                     ranges.computeIfAbsent(
                                     new TopicPartition(row.getString(1), row.getInt(2)), key -> new ArrayList<>())
                             .add(new OffsetRange(row.getObject(3, UUID.class), row.getLong(4), row.getLong(5)));
                 }
             }
-        }
+        };
+        new RoundTrip()
+                .add(READ.formatted(table), keysOf(List.copyOf(partitions)), reader)
+                .run(connection);
         return ranges;
     }
 
-    private void bindPartitions(PreparedStatement statement, int index, List<TopicPartition> partitions)
-            throws SQLException {
-        statement.setString(index, inbox.consumer());
-        statement.setObject(
-                index + 1, partitions.stream().map(TopicPartition::topic).toArray(String[]::new));
-        statement.setObject(
-                index + 2,
-                partitions.stream().mapToInt(TopicPartition::partition).toArray());
+    private List<Object> keysOf(List<TopicPartition> partitions) {
+        return new ArrayList<>(List.of(
+                inbox.consumer(),
+                partitions.stream().map(TopicPartition::topic).toArray(String[]::new),
+                partitions.stream().mapToInt(TopicPartition::partition).toArray()));
     }
 }

@@ -132,11 +132,15 @@ final class OffsetTracker implements Claims {
     }
 
     @Override
-    public Set<String> claim(Connection connection, List<InboxMessage> messages) throws SQLException {
+    public Set<String> claim(Connection connection, List<InboxMessage> messages, RoundTrip following)
+            throws SQLException {
         List<String> ids = messages.stream().map(InboxMessage::id).toList();
         try {
             List<OffsetTable.Extension> extensions = extensions(messages);
-            return extensions.isEmpty() ? inbox.claimAll(connection, ids) : table.claim(connection, ids, extensions);
+            return inbox.claimAll(
+                    connection,
+                    ids,
+                    extensions.isEmpty() ? following : table.extend(extensions).then(following));
         } catch (SQLException e) {
             nextCheck = System.nanoTime();
             throw e;

@@ -1,9 +1,12 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.client.internal.CheckedCommit;
+
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
@@ -33,7 +36,7 @@ final class Transaction implements AutoCloseable {
 
     /** Reads the session state that a handler could change so that later claims fail. */
     private static final String SESSION =
-            "SELECT concat(current_user, ' ', current_setting('default_transaction_read_only')); ";
+            "SELECT concat(current_user, ' ', current_setting('default_transaction_read_only'))";
 
     /** The SQLSTATE for a cursor that does not exist. */
     private static final String INVALID_CURSOR_NAME = "34000";
@@ -42,6 +45,7 @@ final class Transaction implements AutoCloseable {
     private final boolean autoCommit;
     private final int networkTimeout;
     private String session = "";
+    private boolean guarded;
     private boolean withHandlers;
     private boolean sessionChanged;
     private boolean ended;
@@ -72,12 +76,21 @@ final class Transaction implements AutoCloseable {
         return connection;
     }
 
+    /** The statements that {@link #forHandlers()} needs. Running them with an earlier statement saves it a round trip. */
+    RoundTrip commitGuard() {
+        return new RoundTrip()
+                .add(SESSION, List.of(), executed -> session = sessionOf(executed))
+                .add(REFUSE_COMMIT, List.of(), executed -> guarded = true);
+    }
+
     /**
      * Returns the connection for handlers. Afterwards only {@link #commit()} can commit. An earlier commit would store
      * the claims of messages that were not handled yet, and so lose them.
      */
     Connection forHandlers() throws SQLException {
-        session = execute(REFUSE_COMMIT);
+        if (!guarded) {
+            commitGuard().run(connection);
+        }
         withHandlers = true;
         return HandlersConnection.of(connection);
     }
@@ -89,10 +102,17 @@ final class Transaction implements AutoCloseable {
      * messages of the batch.
      */
     void commit() throws SQLException {
-        if (withHandlers) {
-            allowCommit();
+        if (!guarded) {
+            connection.commit();
+        } else if (connection instanceof CheckedCommit managed) {
+            managed.commit(this::allowCommit);
+        } else {
+            // COMMIT is not sent with the check, because a wrapper's commit() may still write.
+            try (Statement statement = connection.createStatement()) {
+                allowCommit(statement);
+            }
+            connection.commit();
         }
-        connection.commit();
         ended = true;
     }
 
@@ -102,9 +122,10 @@ final class Transaction implements AutoCloseable {
         ended = true;
     }
 
-    private void allowCommit() throws SQLException {
+    private void allowCommit(Statement statement) throws SQLException {
         try {
-            sessionChanged = !execute(ALLOW_COMMIT).equals(session);
+            statement.execute(SESSION + "; " + ALLOW_COMMIT);
+            sessionChanged = !sessionOf(statement).equals(session);
         } catch (SQLException e) {
             if (INVALID_CURSOR_NAME.equals(e.getSQLState())) {
                 throw new SQLException(
@@ -114,14 +135,10 @@ final class Transaction implements AutoCloseable {
         }
     }
 
-    /** Executes a statement, and returns the session state from the same round trip. */
-    private String execute(String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(SESSION + sql);
-            try (ResultSet row = statement.getResultSet()) {
-                row.next();
-                return row.getString(1);
-            }
+    private static String sessionOf(Statement executed) throws SQLException {
+        try (ResultSet row = executed.getResultSet()) {
+            row.next();
+            return row.getString(1);
         }
     }
 

@@ -1,0 +1,175 @@
+package io.outboxcdc.boot;
+
+import io.outboxcdc.client.inbox.Inbox;
+import io.outboxcdc.client.inbox.InboxConsumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
+import org.springframework.kafka.listener.MessageListenerContainer;
+import org.springframework.transaction.annotation.Transactional;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What the inbox costs on a network, beside a plain transactional listener. Each effect is one statement. */
+class RoundTripsIT extends ListenerFixture {
+
+    private static final List<String> CONTENDERS = List.of("plain", "listener", "consumer");
+
+    private record Call(int roundTrips, long nanos) {}
+
+    static class Listeners extends Recording {
+        private final List<Call> calls = Collections.synchronizedList(new ArrayList<>());
+
+        @Transactional
+        @KafkaListener(id = "plain", groupId = TOPIC + "-plain", topics = TOPIC, autoStartup = "false")
+        public void plain(String payload) {
+            effect(payload);
+            called();
+        }
+
+        @KafkaListener(
+                id = "listener",
+                groupId = TOPIC,
+                topics = TOPIC,
+                autoStartup = "false",
+                containerFactory = INBOX)
+        public void listener(String payload) {
+            effect(payload);
+            called();
+        }
+
+        void insert(Connection connection) throws SQLException {
+            try (PreparedStatement insert = connection.prepareStatement("INSERT INTO effect VALUES ('')")) {
+                insert.execute();
+            }
+            called();
+        }
+
+        List<Call> calls() {
+            return calls;
+        }
+
+        private void called() {
+            calls.add(new Call(RoundTripSockets.countOfThisThread(), System.nanoTime()));
+        }
+    }
+
+    /** With one record per poll, so that whatever a poll costs is counted too. */
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(strings = {Application.WITHOUT_JPA, "spring.autoconfigure.exclude="})
+    void theInboxAddsTwoRoundTripsToATransaction(String manager) throws Exception {
+        startWith(Duration.ZERO, 1, manager);
+        fill(40);
+
+        assertThat(CONTENDERS)
+                .map(name -> usualRoundTrips(consume(name, 40, 1)))
+                .containsExactly(2, 4, 4);
+        assertThat(column("SELECT max(next_offset) FROM inbox_offset GROUP BY consumer"))
+                .containsExactly("40", "40");
+
+        Listeners listeners = context.getBean(Listeners.class);
+        listeners.calls().clear();
+        for (int i = 0; i < 40; i++) {
+            Inbox.of("once").handleOnce(context.getBean(DataSource.class), "m" + i, listeners::insert);
+        }
+        assertThat(usualRoundTrips(listeners.calls())).isEqualTo(4);
+    }
+
+    @Test
+    @Tag("full")
+    void aLargePollSharesItsRoundTrips() {
+        startWith(Duration.ZERO, 1, Application.WITHOUT_JPA);
+        fill(600);
+
+        assertThat(usualRoundTrips(consume("consumer", 600, 600))).isOne();
+        assertThat(column("SELECT count(*) FROM effect")).containsExactly("600");
+    }
+
+    @Test
+    @Tag("benchmark")
+    void printsTheRatesAtTwoMilliseconds() {
+        int messages = 500;
+        startWith(Duration.ofMillis(2), 100, Application.WITHOUT_JPA);
+        for (String round : List.of("Warm-up", "Round 1", "Round 2", "Round 3")) {
+            fill(messages);
+            for (String name : CONTENDERS) {
+                List<Call> calls = consume(name, messages, 100);
+                Call first = calls.get(0);
+                Call last = calls.get(messages - 1);
+                System.out.printf(
+                        "%s, %s: %.0f messages/s, %.2f round trips each%n",
+                        round,
+                        name,
+                        (messages - 1) * 1e9 / (last.nanos - first.nanos),
+                        (last.roundTrips - first.roundTrips) / (messages - 1.0));
+            }
+        }
+    }
+
+    private void startWith(Duration roundTrip, int recordsPerPoll, String manager) {
+        start(
+                Listeners.class,
+                manager,
+                "spring.datasource.url=" + RoundTripSockets.url(url, roundTrip),
+                "spring.kafka.consumer.auto-offset-reset=earliest",
+                "spring.kafka.consumer.max-poll-records=" + recordsPerPoll);
+    }
+
+    private void fill(int messages) {
+        IntStream.range(0, messages).parallel().forEach(key -> place("k" + key, "book"));
+    }
+
+    private List<Call> consume(String contender, int messages, int recordsPerPoll) {
+        Listeners listeners = context.getBean(Listeners.class);
+        listeners.calls().clear();
+        Runnable stop;
+        if (contender.equals("consumer")) {
+            InboxConsumer consumer = InboxConsumer.builder(
+                            topic + "-consumer",
+                            context.getBean(DataSource.class),
+                            (connection, message) -> listeners.insert(connection))
+                    .kafka(
+                            "bootstrap.servers",
+                            context.getEnvironment().getRequiredProperty("spring.kafka.bootstrap-servers"))
+                    .kafka("max.poll.records", Integer.toString(recordsPerPoll))
+                    .topics(topic)
+                    .build();
+            new Thread(consumer).start();
+            stop = consumer::close;
+        } else {
+            MessageListenerContainer container = Objects.requireNonNull(
+                    context.getBean(KafkaListenerEndpointRegistry.class).getListenerContainer(contender));
+            container.start();
+            stop = container::stop;
+        }
+        try {
+            eventually(() -> assertThat(listeners.calls().size()).isEqualTo(messages));
+        } finally {
+            stop.run();
+        }
+        return List.copyOf(listeners.calls());
+    }
+
+    /** The median between two calls, which leaves out the periodic failover check and the pool's validation. */
+    private static int usualRoundTrips(List<Call> calls) {
+        return IntStream.range(1, calls.size())
+                .map(i -> calls.get(i).roundTrips - calls.get(i - 1).roundTrips)
+                .sorted()
+                .toArray()[calls.size() / 2];
+    }
+}

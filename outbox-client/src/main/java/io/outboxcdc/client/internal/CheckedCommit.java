@@ -1,0 +1,16 @@
+package io.outboxcdc.client.internal;
+
+import java.sql.SQLException;
+import java.sql.Statement;
+
+/** A connection whose commit first runs the application's callbacks. One check after them covers both them and the handler. */
+public interface CheckedCommit {
+
+    /** Throws if the transaction must not commit. */
+    interface Check {
+        void run(Statement statement) throws SQLException;
+    }
+
+    /** Runs the callbacks and the check, and then commits. */
+    void commit(Check check) throws SQLException;
+}
