@@ -62,13 +62,18 @@ BEGIN
                       HINT = 'Apply 40_slot.sql first. Events written before the slot exists are never published.';
         END IF;
 
-        -- A new shard takes over the rows of the pipeline's earlier slots.
-        INSERT INTO public.outbox_slot AS registered (slot_name, publication_name, registered_lsn, first_registered_at)
-        SELECT slot, publication, existing.confirmed_flush_lsn, coalesce(min(first_registered_at), now())
-        FROM public.outbox_slot
-        WHERE regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') = regexp_replace(slot, '_[0-9]+_of_[0-9]+$', '')
+        INSERT INTO public.outbox_slot AS registered (slot_name, publication_name, registered_lsn)
+        VALUES (slot, publication, existing.confirmed_flush_lsn)
         ON CONFLICT (slot_name) DO UPDATE SET publication_name = excluded.publication_name
             WHERE registered.publication_name <> excluded.publication_name;
+
+        -- A new shard takes over the rows of the pipeline's earlier slots. A manual recovery may precede the upgrade of 20_outbox.sql.
+        IF FOUND AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_slot'::regclass AND attname = 'first_registered_at') THEN
+            UPDATE public.outbox_slot SET first_registered_at = (
+                SELECT min(first_registered_at) FROM public.outbox_slot
+                WHERE regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') = regexp_replace(slot, '_[0-9]+_of_[0-9]+$', ''))
+            WHERE slot_name = slot;
+        END IF;
     END LOOP;
 END
 $register$;

@@ -88,7 +88,10 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
     void aRowThatAnEarlierSlotHadToDeliverIsAGap(String schema) throws SQLException {
         database.apply();
         if (!schema.equals("current")) {
-            database.run("ALTER TABLE outbox_slot DROP COLUMN IF EXISTS first_registered_at");
+            database.run(
+                    "ALTER TABLE outbox_slot DROP COLUMN first_registered_at",
+                    "DELETE FROM outbox_slot",
+                    Sql.script("50_grants.sql"));
         }
         database.run(
                 INSERT + "VALUES ('order', 'a', '0', '{}')",
