@@ -47,7 +47,8 @@ final class VerifyArguments {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Only rows created or committed since this time: 2026-11-30T12:00:00Z, or 24h for a day ago.")
+            description = "Only rows created or committed since this time: 2026-11-30T12:00:00Z, or 24h for a day ago."
+                    + " Omits rows whose creation time is over a day earlier.")
     private @Nullable String since;
 
     @Option(names = "--until", paramLabel = "TIME", description = "Only rows created before this time.")

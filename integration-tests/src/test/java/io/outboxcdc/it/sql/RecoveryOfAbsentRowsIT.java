@@ -122,6 +122,30 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
         assertThat(rehearse(database, Map.of()).older().isPresent()).isEqualTo(older);
     }
 
+    /** A dump also restores the registration, which is then older than the table. */
+    @ParameterizedTest
+    @CsvSource({"0, key-1 key-2 key-3", "90, key-2 key-1 key-3"})
+    void aRowOlderThanItsTableKeepsItsCommitOrderUnlessItWasRestored(int registeredDaysAgo, String order)
+            throws SQLException {
+        TestDatabase shop = databases.create(
+                version, Map.of("wal_level", "logical", "synchronous_commit", "on", "track_commit_timestamp", "on"));
+        shop.apply();
+        String event =
+                "INSERT INTO outbox (aggregate_type, aggregate_id, event_type, payload, created_at) VALUES ('order', 'a', 'key-%s', '{}', now() - interval '%s days')";
+        shop.run(
+                "UPDATE outbox_slot SET (registered_at, first_registered_at) = (at, at) FROM (SELECT now() - interval '"
+                        + registeredDaysAgo + " days') AS given (at)",
+                event.formatted(1, 0),
+                event.formatted(2, 30),
+                event.formatted(3, 0));
+
+        assertThat(rehearse(shop, Map.of()).older()).isEmpty();
+        for (int recovery = 0; recovery < 2; recovery++) {
+            Recovery.recover(shop, Instant.EPOCH);
+            assertThat(Recovery.sent(shop)).containsExactly(order.split(" "));
+        }
+    }
+
     /** Kafka has the events with the payload 1. */
     private static SlotReplay.Rehearsal rehearse(TestDatabase shop, Map<String, String> overrides) throws SQLException {
         Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");

@@ -25,6 +25,7 @@ final class QueuePositions {
     private final String queue;
     private final boolean commitTimes;
     private final List<Optional<RowOrigins>> origins = new ArrayList<>();
+    private final List<String> registrations = new ArrayList<>();
 
     QueuePositions(Connection connection, List<MappedTable> outboxes, String queue) throws SQLException {
         this.connection = connection;
@@ -32,6 +33,7 @@ final class QueuePositions {
         this.queue = queue;
         this.commitTimes = Sql.tracksCommitTimes(connection);
         for (MappedTable outbox : outboxes) {
+            registrations.add(RowOrder.registrations(connection, outbox));
             origins.add(RowOrigins.of(connection, outbox));
         }
     }
@@ -41,7 +43,8 @@ final class QueuePositions {
     }
 
     RowOrder order(MappedTable outbox, boolean reduced) {
-        return new RowOrder(outbox, commitTimes, reduced, origins(outboxes.indexOf(outbox)));
+        int target = outboxes.indexOf(outbox);
+        return new RowOrder(outbox, commitTimes, reduced, origins(target), registrations.get(target));
     }
 
     void restore() throws SQLException {

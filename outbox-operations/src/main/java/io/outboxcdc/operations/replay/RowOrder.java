@@ -1,8 +1,10 @@
 package io.outboxcdc.operations.replay;
 
+import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.table.MappedTable;
 
 import java.sql.Connection;
@@ -15,8 +17,10 @@ import java.util.Optional;
  *
  * @param commitTimes whether the server tracks commit timestamps
  * @param reduced whether the rows are in a partition that retention has copied
+ * @param registrations an SQL array of the times at which slots were registered for the outbox
  */
-public record RowOrder(MappedTable table, boolean commitTimes, boolean reduced, Optional<RowOrigins> origins) {
+public record RowOrder(
+        MappedTable table, boolean commitTimes, boolean reduced, Optional<RowOrigins> origins, String registrations) {
     /**
      * The sort columns of {@link ReplayQueue}. The command number only breaks ties: a rolled-back DELETE overwrites it, and a function
      * called by an INSERT writes first with a higher one. The physical position comes last, because a later row can fill an earlier gap.
@@ -32,11 +36,24 @@ public record RowOrder(MappedTable table, boolean commitTimes, boolean reduced, 
     static final String VALUES =
             "committed, written, serial, nth, first_place, place, first_xact, row_xact, row_key, commit_time";
 
+    static final String NO_REGISTRATIONS = "'{}'::timestamptz[]";
+
+    private static final String REGISTRATIONS = """
+            SELECT quote_literal(ARRAY(
+                SELECT unnest(ARRAY[registered_at, (to_jsonb(r) ->> 'first_registered_at')::timestamptz]) FROM %s AS r)) || '::timestamptz[]'""";
+
+    static String registrations(Connection connection, MappedTable table) throws SQLException {
+        TableId registry = Sql.related(table.id(), "slot");
+        return Sql.exists(connection, registry, "registered_lsn") && new CatalogReader(connection).isReadable(registry)
+                ? Sql.text(connection, REGISTRATIONS.formatted(registry.sql()))
+                : NO_REGISTRATIONS;
+    }
+
     /** The order as far as the row itself tells it. */
     String values() {
         // The commit of a replayed row is that of its replay.
-        String first = "CASE WHEN (%s OR %s > 0 AND %s IS NOT NULL) IS NOT TRUE THEN %s END"
-                .formatted(fromDump(), ReplayMarker.count(table), written(), xact());
+        String first = "CASE WHEN (%s AND NOT %s OR %s > 0 AND %s IS NOT NULL) IS NOT TRUE THEN %s END"
+                .formatted(fromDump(), followsRegistration(), ReplayMarker.count(table), written(), xact());
         return String.join(
                 ", ",
                 committed(first, written()),
@@ -116,6 +133,14 @@ public record RowOrder(MappedTable table, boolean commitTimes, boolean reduced, 
 
     private String fromDump() {
         return reduced ? "(" + timeOf(xact()) + " = original_commit) IS NOT TRUE" : predatesTable(written());
+    }
+
+    /** Such a row was backdated rather than restored: a slot was already reading this table, in commit order. */
+    private String followsRegistration() {
+        return reduced || !commitTimes
+                ? "false"
+                : "EXISTS (SELECT FROM unnest(%s) AS slot (since) WHERE slot.since BETWEEN %s AND %s)"
+                        .formatted(registrations, TABLE_CREATED, timeOf(xact()));
     }
 
     private String xact() {

@@ -81,7 +81,11 @@ public final class RowSurvey {
         for (EventTable source : sources) {
             MappedTable outbox = source.outbox();
             RowOrder order = new RowOrder(
-                    outbox, Sql.tracksCommitTimes(connection), source.reduced(), RowOrigins.of(connection, outbox));
+                    outbox,
+                    Sql.tracksCommitTimes(connection),
+                    source.reduced(),
+                    RowOrigins.of(connection, outbox),
+                    RowOrder.NO_REGISTRATIONS);
             Sql.execute(
                     connection,
                     "INSERT INTO %s SELECT %s, event.xmin, %s, %s, %s, %s, %s, %s FROM %s AS event WHERE %s"
