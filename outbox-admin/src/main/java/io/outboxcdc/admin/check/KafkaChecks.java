@@ -62,7 +62,7 @@ final class KafkaChecks {
                     guarded.isEmpty()
                             ? "No offset confirms the delivery guard, which prevents it. Run outboxctl doctor once the current plugin streams."
                             : pipeline.readsBinlog()
-                                    ? "Use transaction.version=1, or workers with exactly.once.source.support=disabled."
+                                    ? "Workers with exactly.once.source.support=disabled are not affected. Otherwise set that, or transaction.version=1."
                                     : "Use io.outboxcdc.router.OutboxConnector with its delivery guard, transaction.version=1, or "
                                             + atLeastOnce);
         }
