@@ -47,7 +47,8 @@ final class SlotArguments {
 
     @Option(
             names = "--without-connector",
-            description = "Instead of --connect-url: no connector reads this slot, or will again.")
+            description =
+                    "Instead of --connect-url: no Kafka Connect connector reads this slot, or will again. With Debezium Server, stop it and delete its offset first.")
     private boolean withoutConnector;
 
     @Option(

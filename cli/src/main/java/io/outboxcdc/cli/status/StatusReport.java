@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Prints one status screen. */
 final class StatusReport {
@@ -70,7 +72,8 @@ final class StatusReport {
             output.put("shards", shards);
         }
         String cause = !sample.isRelayed() && slot.finding().state() != SlotState.OK
-                ? Words.sentence(slot.finding().cause()) + " " + slot.finding().next()
+                ? Words.sentence(slot.finding().cause()) + " " + selectionHint(sample)
+                        + slot.finding().next()
                 : "";
         status.health().alerts().stream()
                 .map(alert -> "  %-10s %-14s %s: %s".formatted("Alert", alert.health(), alert.name(), alert.summary()))
@@ -90,5 +93,23 @@ final class StatusReport {
         int exitCode = verdict == Health.HEALTHY ? 0 : verdict == Health.UNKNOWN ? 4 : 3;
         return output.finish(
                 verdict.name().toLowerCase(Locale.ROOT), sample.server().value().isEmpty() ? 1 : exitCode);
+    }
+
+    /** A missing slot that nothing refers to is more likely a wrong name than a lost slot. */
+    private static String selectionHint(Observation sample) {
+        String slot = sample.expected().slot();
+        return sample.server()
+                .value()
+                .filter(server -> sample.connectorFacts().isEmpty()
+                        && !server.registered().containsKey(slot))
+                .map(server -> otherSlots(slot, server.slots().keySet()))
+                .orElse("");
+    }
+
+    static String otherSlots(String wanted, Set<String> existing) {
+        return existing.isEmpty() || existing.contains(wanted)
+                ? ""
+                : "The database has these logical slots: " + String.join(", ", new TreeSet<>(existing))
+                        + ". If you meant one of them, pass --slot or --connector. Otherwise: ";
     }
 }
