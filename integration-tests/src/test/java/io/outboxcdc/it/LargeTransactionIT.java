@@ -13,6 +13,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -27,7 +28,43 @@ class LargeTransactionIT {
 
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final String TOPIC = "outbox.event.order";
+    private static final String CAUSE = "large transaction";
     private static final String WALSENDER = "SELECT active_pid FROM pg_replication_slots WHERE slot_name = 'outbox'";
+
+    /** Suspends the walsender while it decodes, so that a cheap transaction outlasts the default thresholds and the socket timeout. */
+    @Test
+    @Tag("full")
+    void theCauseIsNamedAndNothingRestartsTheTask(@TempDir Path folder) throws Exception {
+        try (WatchedPipeline watched = WatchedPipeline.start(folder, Map.of("sample.interval", "1s"));
+                Topics topics = new Topics(watched.pipeline().stack())) {
+            UUID before = deliverOne(watched, topics);
+            String walsender = watched.one(WALSENDER);
+            UUID after;
+            commitElsewhere(watched, 2_000_000);
+            try {
+                suspendWhileBusy(watched, walsender);
+                after = watched.outbox().insert(OutboxRow.of("order"));
+                Outboxctl status = status(watched, "status");
+                Outboxctl brief = status(watched, "status", "--wait=1s");
+
+                for (String state : List.of("CATCHING_UP", "STALLED_DOWNSTREAM")) {
+                    await().atMost(Duration.ofSeconds(45)).until(watched::state, state::equals);
+                    assertThat(watched.cause()).contains(CAUSE);
+                }
+                for (Outboxctl run : List.of(brief, status)) {
+                    assertThat(run.awaitExit(PATIENCE)).isNotZero();
+                    assertThat(run.output()).contains(CAUSE);
+                }
+            } finally {
+                Outboxctl.signal(walsender, "CONT");
+            }
+
+            topics.await(TOPIC, after, PATIENCE);
+            assertThat(topics.idsOf(TOPIC)).containsExactly(before, after);
+            assertThat(watched.told()).doesNotContain("firing OutboxHungClient");
+            assertThat(watched.one(WALSENDER)).isEqualTo(walsender);
+        }
+    }
 
     /** Both slots decode the same transaction at the same time, with default timeouts and thresholds. */
     @Test
@@ -75,6 +112,16 @@ class LargeTransactionIT {
     private static void commitElsewhere(WatchedPipeline watched, int rows) {
         watched.execute("CREATE TABLE bulk (n int) WITH (autovacuum_enabled = off)");
         watched.execute("INSERT INTO bulk SELECT generate_series(1, " + rows + ")");
+    }
+
+    private static void suspendWhileBusy(WatchedPipeline watched, String walsender) {
+        String busy = "SELECT coalesce(wait_event LIKE 'ReorderBuffer%', true) FROM pg_stat_activity WHERE pid = "
+                + walsender;
+        await().pollDelay(Duration.ZERO).until(() -> {
+            Outboxctl.signal(walsender, "CONT");
+            Outboxctl.signal(walsender, "STOP");
+            return watched.one(busy).equals("t");
+        });
     }
 
     private static long nanosOfFirstInsert(Connection replication) throws SQLException {
