@@ -149,6 +149,8 @@ class StalledTaskIT {
             connect.put(NAME, ConnectorVariant.json(ConnectorVariant.shipped("outbox-connector-at-least-once.json")));
             OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
             topics.await("outbox.event.order", outbox.insert(OutboxRow.of("order")), SOON);
+            // Kafka cannot create the heartbeat topic while one of its three replicas is shut down.
+            await().atMost(SOON).until(() -> admin.listTopics().names().get().contains("__debezium-heartbeat.outbox"));
             pipeline.stack().brokers().get(2).stop();
             awaitConfirmed(outbox);
 

@@ -61,6 +61,9 @@ public record TaskFailure(String cause, boolean retriable) {
             Map.entry(
                     "Authorization",
                     "Grant the worker the ACLs listed in docs/how-to/secure-the-pipeline.md#kafka-acls."),
+            Map.entry(
+                    "target replication factor",
+                    "Start the stopped brokers, or lower topic.creation.*.replication.factor."),
             Map.entry("^ConfigException", "Correct the settings that it names."));
 
     /** Reads the {@code trace} of a status; empty if it is blank. */

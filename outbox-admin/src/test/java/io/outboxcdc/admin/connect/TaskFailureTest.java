@@ -39,6 +39,20 @@ class TaskFailureTest {
     }
 
     @Test
+    void aTopicCreationDuringABrokerRestartIsRetried() {
+        TaskFailure failure = TaskFailure.of(
+                        "org.apache.kafka.connect.errors.ConnectException: Unable to create topic(s) 'outbox.event.t0'"
+                                + FRAME
+                                + "Caused by: org.apache.kafka.common.errors.InvalidReplicationFactorException: Unable to replicate the partition 3 time(s):"
+                                + " The target replication factor of 3 cannot be reached because only 2 broker(s) are registered."
+                                + FRAME)
+                .orElseThrow();
+
+        assertThat(failure.retriable()).isTrue();
+        assertThat(failure.fix().orElseThrow()).contains("topic.creation");
+    }
+
+    @Test
     void theRootCauseIsShown() {
         TaskFailure failure = TaskFailure.of("org.apache.kafka.connect.errors.ConnectException: Exiting" + FRAME
                         + "Caused by: org.postgresql.util.PSQLException: Connection refused." + FRAME)
