@@ -55,6 +55,10 @@ final class MonitorProcess implements AutoCloseable {
         return monitor;
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     URI url() {
         Matcher address = ADDRESS.matcher(log());
         if (!address.find()) {
