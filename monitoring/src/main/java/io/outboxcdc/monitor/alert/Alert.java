@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  *
  * @param labels identify its subject
  * @param detail the finding and the remedy or, once resolved, the current state; one statement per line, without secrets
- * @param reason its cause; the alert is sent again when that changes
+ * @param reason its cause; the alert is resent when that changes
  * @param since when its condition became true
  * @param resolved when its condition cleared; empty while it fires
  */

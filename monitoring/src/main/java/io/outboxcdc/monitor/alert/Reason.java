@@ -5,7 +5,7 @@ import java.time.Instant;
 
 /**
  * The cause of a firing alert. It can change: Kafka recovers, for example, but an operator has stopped the connector, so the
- * slot stays inactive. The earlier remedy is then wrong, and the alert is sent again once the new cause has persisted.
+ * slot stays inactive. The earlier remedy is then wrong, and the alert is resent once the new cause has persisted.
  *
  * @param told the reported cause; empty if the rule has only one
  * @param found the latest cause

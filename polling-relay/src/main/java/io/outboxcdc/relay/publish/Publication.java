@@ -53,7 +53,7 @@ public final class Publication implements AutoCloseable {
         }
     }
 
-    /** The note of the last batch that was published before this session. */
+    /** The note of the last batch that was published before this producer started. */
     public Optional<BatchNote> lastNote() {
         return lastNote;
     }
