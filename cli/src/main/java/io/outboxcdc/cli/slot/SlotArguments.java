@@ -93,7 +93,8 @@ final class SlotArguments {
         try (Connection connection = address.connect()) {
             SlotChange change = new SlotChange(connection, address, slot, tables, this::reader);
             SlotChange.Plan plan = change.plan(reader, request);
-            SlotReport report = new SlotReport(command.commandLine().getOut(), slot);
+            SlotReport report = new SlotReport(
+                    command.commandLine().getOut(), slot, reader.isEmpty() && change.usesDebeziumServer());
             report.found(address, plan.found());
             report.cost(plan.operation(), plan.found(), plan.loss());
             SlotChange.refuse(slot, plan.blockers());

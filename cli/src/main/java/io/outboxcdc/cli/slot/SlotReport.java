@@ -2,6 +2,7 @@ package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.state.DebeziumServerAdvice;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.Words;
@@ -30,10 +31,16 @@ final class SlotReport {
 
     private final PrintWriter out;
     private final String name;
+    private final boolean debeziumServer;
 
     SlotReport(PrintWriter out, String name) {
+        this(out, name, false);
+    }
+
+    SlotReport(PrintWriter out, String name, boolean debeziumServer) {
         this.out = out;
         this.name = name;
+        this.debeziumServer = debeziumServer;
     }
 
     void found(DatabaseAddress address, SlotContext context) {
@@ -68,10 +75,11 @@ final class SlotReport {
                         .orElse("")
                 + "loses " + loss);
         if (again.isPresent() && !loss.isNone()) {
-            line("  If any of these may be missing from Kafka, choose an earlier time.");
+            line("  If any of these may be missing from " + (debeziumServer ? "the broker" : "Kafka")
+                    + ", choose an earlier time.");
         } else if (!loss.isNone()) {
-            line(
-                    "  Skipped events stay in the outbox unless they were deleted. To replay them, run outboxctl slot recover.");
+            line("  Skipped events stay in the outbox unless they were deleted. "
+                    + (debeziumServer ? DebeziumServerAdvice.RECOVER : "To replay them, run outboxctl slot recover."));
         }
         if (operation instanceof SlotOperation.Drop
                 && context.connector().isPresent()
@@ -86,7 +94,11 @@ final class SlotReport {
     void replay(SlotReplay.Rehearsal rehearsal, Optional<List<String>> topics, Duration maxWritePause) {
         List<ReplayQueue.Refusal> refused = rehearsal.refused();
         line("  Replays " + rehearsal.events() + " events"
-                + topics.map(SlotReport::which).orElse(ALL_OF_THEM));
+                + topics.map(SlotReport::which)
+                        .orElse(
+                                debeziumServer
+                                        ? ", including delivered ones. Deduplicate on the id header."
+                                        : ALL_OF_THEM));
         if (rehearsal.duplicates() > 0) {
             line("  Kafka already has " + rehearsal.duplicates()
                     + " of them. They follow a missing event of their aggregate, or an id that several"
@@ -171,6 +183,12 @@ final class SlotReport {
     private Optional<String> next(SlotOperation operation, Loss loss) {
         if (operation instanceof SlotOperation.Drop) {
             return Optional.empty();
+        }
+        if (debeziumServer) {
+            return Optional.of(
+                    loss.isNone() || loss.replaySince().isPresent()
+                            ? "start Debezium Server and run outboxctl status --slot " + name + "."
+                            : "replay the skipped events. " + DebeziumServerAdvice.RECOVER);
         }
         if (operation instanceof SlotOperation.Recreate recreate) {
             return Optional.of(

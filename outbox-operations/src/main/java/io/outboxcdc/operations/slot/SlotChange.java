@@ -2,9 +2,11 @@ package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.state.Gap;
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.table.MappedTable;
@@ -138,14 +140,23 @@ public record SlotChange(
     }
 
     private SlotDatabase database() throws SQLException {
-        return new SlotDatabase(
-                connection,
-                slot,
-                tables.named().isEmpty()
-                        ? tables.routed(connection)
-                        : tables.selected(connection).stream()
-                                .map(MappedTable::id)
-                                .toList());
+        return new SlotDatabase(connection, slot, outboxes());
+    }
+
+    /** Whether Debezium Server reads the slot, so that advice about Kafka does not apply. */
+    public boolean usesDebeziumServer() throws SQLException {
+        for (TableId outbox : outboxes()) {
+            if (Sql.exists(connection, Sql.related(outbox, "server_offset"), "offset_val")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private List<TableId> outboxes() throws SQLException {
+        return tables.named().isEmpty()
+                ? tables.routed(connection)
+                : tables.selected(connection).stream().map(MappedTable::id).toList();
     }
 
     static OperationException incomplete(String slot, SQLException cause, Supplier<Optional<Connector>> connector) {
