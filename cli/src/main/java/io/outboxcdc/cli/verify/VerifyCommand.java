@@ -84,9 +84,9 @@ public final class VerifyCommand implements Callable<Integer> {
                 report.print(out, result, atLeastOnce);
                 return result.verdict(atLeastOnce).exitCode();
             }
-            try (JsonReport all = new JsonReport(options.tempFolder())) {
-                VerifyResult result = verify(options, progress, FindingSink.both(report, all));
-                write(all, options, result);
+            try (JsonReport jsonReport = new JsonReport(options.tempFolder())) {
+                VerifyResult result = verify(options, progress, FindingSink.both(report, jsonReport));
+                writeJson(jsonReport, options, result);
                 if (!json.equals(STANDARD_OUTPUT)) {
                     report.print(out, result, atLeastOnce);
                 }
@@ -104,7 +104,10 @@ public final class VerifyCommand implements Callable<Integer> {
                 .mapNotes(CommandOutput.hints(command)::complete);
     }
 
-    /** Before the comparison, which may take long, and whose result would be gone; when it fails, an earlier result must not pass for its own. */
+    /**
+     * Runs before the comparison, so that an invalid path does not waste a long run. It empties the file, so that an earlier report is not
+     * mistaken for the result of a run that fails.
+     */
     private void truncateJsonFile() {
         if (json == null || json.equals(STANDARD_OUTPUT)) {
             return;
@@ -119,11 +122,11 @@ public final class VerifyCommand implements Callable<Integer> {
                 Files.write(file, new byte[0]);
             }
         } catch (IOException e) {
-            throw unwritable(e);
+            throw writeFailure(e);
         }
     }
 
-    private void write(JsonReport report, VerifyOptions options, VerifyResult result) {
+    private void writeJson(JsonReport report, VerifyOptions options, VerifyResult result) {
         if (json == null || json.equals(STANDARD_OUTPUT)) {
             report.write(command.commandLine().getOut(), options, result, atLeastOnce);
             if (command.commandLine().getOut().checkError()) {
@@ -135,11 +138,11 @@ public final class VerifyCommand implements Callable<Integer> {
         try (Writer file = Files.newBufferedWriter(Path.of(json))) {
             report.write(file, options, result, atLeastOnce);
         } catch (IOException e) {
-            throw unwritable(e);
+            throw writeFailure(e);
         }
     }
 
-    private CommandFailure unwritable(IOException e) {
+    private CommandFailure writeFailure(IOException e) {
         return new CommandFailure("--json: the file " + json + " cannot be written: " + e.getMessage(), e);
     }
 }

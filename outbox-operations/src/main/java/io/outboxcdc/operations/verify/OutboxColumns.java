@@ -72,7 +72,7 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
     }
 
     /** Reads id, aggregate type, key, time in microseconds, the two numbers of the order, and whether the row is selected. */
-    String query(OrderSource order, RowSelection choice) {
+    String query(OrderSource order, RowSelection selection) {
         // The latest timestamps overflow a bigint of microseconds.
         String micros = time(order instanceof OrderSource.CommitTime)
                 .map(
@@ -92,20 +92,21 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
         String from = " FROM " + table() + " WHERE ";
         // With OR in place of the union the server cannot join, and may read the table once for each row.
         return select
-                + choice.asked()
+                + selection.compared()
                 + from
-                + choice.read()
-                + choice.sharingAnId()
+                + selection.read()
+                + selection
+                        .sharingAnId()
                         .map(others -> " UNION ALL " + select + "false" + from + others)
                         .orElse("");
     }
 
-    /** Asks for the last row that the relay has not published; 0 when it has published all. */
+    /** A query for the {@code seq} of the last unpublished row, or 0 if the relay has published all rows. */
     String lastUnpublished() {
         return "SELECT coalesce(max(seq), 0)::text FROM %s WHERE published_at IS NULL".formatted(table());
     }
 
-    /** Asks whether the relay has published all rows up to this one. */
+    /** A query for whether the relay has published all rows up to this one. */
     String isPublishedUpTo(String seq) {
         return "SELECT NOT EXISTS (SELECT FROM %s WHERE published_at IS NULL AND seq <= %s)".formatted(table(), seq);
     }

@@ -13,23 +13,23 @@ import java.util.Optional;
 
 /**
  * The rows to read and the rows to compare. Rows outside a time window are read too: they can overtake a compared event, and
- * their records could pass for those of a newer row with the same id.
+ * their records could be mistaken for those of a newer row with the same id.
  *
- * @param asked the condition for compared rows
+ * @param compared the condition for compared rows
  * @param read the condition for all rows of the selected types
  * @param sharingAnId the condition for rows of other types with the same id; empty if all types are read
  * @param values the parameters of the three conditions
  */
-record RowSelection(String asked, String read, Optional<String> sharingAnId, List<Object> values) {
+record RowSelection(String compared, String read, Optional<String> sharingAnId, List<Object> values) {
 
     static final Duration LONGEST_TRANSACTION = Duration.ofDays(1);
 
     /**
-     * What these options choose.
+     * Builds the conditions that the options specify for one table.
      *
-     * @param sinceCommit whether the server's commit times tell when a row was committed
+     * @param sinceCommit whether {@code --since} also selects rows by their commit timestamp
      * @param onlyTable whether no other table is read
-     * @throws CannotVerifyException when a time is asked for, and the table has none
+     * @throws CannotVerifyException if the options give a time range and the rows have no timestamp
      */
     static RowSelection of(VerifyOptions options, OutboxColumns columns, boolean sinceCommit, boolean onlyTable) {
         MappedTable table = columns.mapped();
@@ -38,31 +38,31 @@ record RowSelection(String asked, String read, Optional<String> sharingAnId, Lis
         }
         Optional<String> committed = commitTime(columns, sinceCommit);
         List<Object> values = new ArrayList<>();
-        List<String> asked = new ArrayList<>(List.of(options.shardFilter().orElse("true")));
-        options.since().ifPresent(since -> asked.add(since(since, time(columns), committed, values)));
+        List<String> compared = new ArrayList<>(List.of(options.shardFilter().orElse("true")));
+        options.since().ifPresent(since -> compared.add(since(since, time(columns), committed, values)));
         options.until().ifPresent(until -> {
-            asked.add(time(columns) + " < ?");
+            compared.add(time(columns) + " < ?");
             values.add(until.atOffset(ZoneOffset.UTC));
         });
-        String all = String.join(" AND ", asked);
+        String inScope = String.join(" AND ", compared);
         if (options.aggregateTypes().isEmpty()) {
-            return new RowSelection(all, "true", Optional.empty(), List.copyOf(values));
+            return new RowSelection(inScope, "true", Optional.empty(), List.copyOf(values));
         }
-        String wanted = table.text(ColumnRole.AGGREGATE_TYPE) + " = ANY (?)";
+        String hasSelectedType = table.text(ColumnRole.AGGREGATE_TYPE) + " = ANY (?)";
         if (!onlyTable) {
             // Any row may share its id with a selected row of another table.
             values.add(options.aggregateTypes().toArray(String[]::new));
-            return new RowSelection(all + " AND " + wanted, "true", Optional.empty(), List.copyOf(values));
+            return new RowSelection(inScope + " AND " + hasSelectedType, "true", Optional.empty(), List.copyOf(values));
         }
         String sharingAnId = "(%1$s) IS NOT TRUE AND %3$s IN (SELECT %3$s FROM %2$s WHERE %1$s)"
-                .formatted(wanted, table.name(), table.sql(ColumnRole.ID));
+                .formatted(hasSelectedType, table.name(), table.sql(ColumnRole.ID));
         values.addAll(Collections.nCopies(3, options.aggregateTypes().toArray(String[]::new)));
-        return new RowSelection(all, wanted, Optional.of(sharingAnId), List.copyOf(values));
+        return new RowSelection(inScope, hasSelectedType, Optional.of(sharingAnId), List.copyOf(values));
     }
 
     RowSelection within(String rows) {
         return new RowSelection(
-                asked, read + " AND " + rows, sharingAnId.map(others -> others + " AND " + rows), values);
+                compared, read + " AND " + rows, sharingAnId.map(others -> others + " AND " + rows), values);
     }
 
     private static String time(OutboxColumns columns) {
@@ -75,7 +75,8 @@ record RowSelection(String asked, String read, Optional<String> sharingAnId, Lis
 
     private static Optional<String> commitTime(OutboxColumns columns, boolean sinceCommit) {
         if (columns.relayed()) {
-            // The relay's mark overwrites the time of a row's commit, and comes after it.
+            // The relay's UPDATE replaces the row's commit timestamp. Use published_at, which is after the original
+            // commit.
             return Optional.of("coalesce(published_at, 'infinity')");
         }
         return sinceCommit ? Optional.of(OutboxColumns.COMMIT_TIME) : Optional.empty();
@@ -86,7 +87,8 @@ record RowSelection(String asked, String read, Optional<String> sharingAnId, Lis
             values.add(time.atOffset(ZoneOffset.UTC));
             return created + " >= ?";
         }
-        // A row is created before its commit, so a run in between has missed it.
+        // Include rows that were created before this time but committed after it, which a run at that time could not
+        // see.
         values.add(time.minus(LONGEST_TRANSACTION).atOffset(ZoneOffset.UTC));
         values.add(time.atOffset(ZoneOffset.UTC));
         values.add(time.atOffset(ZoneOffset.UTC));

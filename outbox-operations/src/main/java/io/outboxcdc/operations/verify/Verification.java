@@ -56,7 +56,7 @@ public final class Verification {
 
     private VerifyResult run(Optional<Connection> session, Focus focus) throws InterruptedException {
         Pass first = pass(session, focus);
-        if (!first.mayBeMistaken()) {
+        if (!first.needsFullPass()) {
             return first.result();
         }
         progress.say("comparing once more, with all records");
@@ -74,13 +74,14 @@ public final class Verification {
     }
 
     /**
-     * One reading of both sides.
+     * One comparison of the outbox with Kafka.
      *
-     * @param mayBeMistaken whether an event seems missing or late while records went unread, because of a checkpoint, their time or retention
+     * @param needsFullPass whether unread records could change the result, for example by explaining a missing or out-of-order event.
+     *     A checkpoint or a start time skips records, and Kafka's retention can delete some during the pass
      */
-    private record Pass(VerifyResult result, boolean mayBeMistaken) {}
+    private record Pass(VerifyResult result, boolean needsFullPass) {}
 
-    private Pass pass(Optional<Connection> session, Focus given) throws InterruptedException {
+    private Pass pass(Optional<Connection> session, Focus requested) throws InterruptedException {
         sink.restart();
         try (OutboxDatabase database = new OutboxDatabase(options, progress, session);
                 PipelineTopics topics = new PipelineTopics(
@@ -90,7 +91,7 @@ public final class Verification {
                 Comparison comparison = new Comparison(
                         options, sink, new Coverage(options, topics.kafka().topics(), topics::isHidden))) {
             Focus focus = full || session.isPresent()
-                    ? given
+                    ? requested
                     : Focus.fromCheckpoint(
                             database.connection(), options, new KafkaTopicLog(topics.kafka(), options.topics()));
             topics.include(database.topics(focus));
@@ -114,11 +115,11 @@ public final class Verification {
                 result = result.withNote(note);
             }
             boolean needsOlderRecords = !focus.offsets().isEmpty()
-                    && (misses(result.tally()) || comparison.selectsRowBefore(focus.recordsSince()));
+                    && (hasMissing(result.tally()) || comparison.selectsRowBefore(focus.recordsSince()));
             return new Pass(
                     result,
                     needsOlderRecords
-                            || (missesOrIsLate(result.tally())
+                            || (hasMissingOrOutOfOrder(result.tally())
                                     && (options.readSince().isPresent()
                                             || !topics.beginnings()
                                                     .entrySet()
@@ -183,10 +184,10 @@ public final class Verification {
                 && (tally.count(Kind.LOST) > 0 || (rows.rows() == 0 && tally.count(Kind.UNKNOWN) == 0))) {
             notes.add("Searched the visible topics that match " + topics.searched() + ".");
             if (rows.rows() == 0) {
-                unsearched(topics).ifPresent(notes::add);
+                unsearchedTopicsNote(topics).ifPresent(notes::add);
             }
         }
-        // An event of one table looks like the redrive of another table's dead letter with the same id.
+        // If tables share ids, an event of one table can be mistaken for the redrive of another table's dead letter.
         boolean ambiguous = rows.idsMayClash() && tally.sentAgain() > 0;
         return new VerifyResult(
                 rows.tableNames(),
@@ -196,14 +197,14 @@ public final class Verification {
                 topics.names(),
                 slots,
                 rows.order(),
-                unread.isNothing() && rows.absentTypes().isEmpty() && !ordersNothing(tally) && !ambiguous,
+                unread.isNothing() && rows.absentTypes().isEmpty() && !orderByHasNoEffect(tally) && !ambiguous,
                 notes,
                 comparison.held(),
                 othersFound);
     }
 
-    /** Where topic names come from the rows, an event without a row can be in a topic that was not read. */
-    private Optional<String> unsearched(PipelineTopics topics) {
+    /** If the topics to read are derived from the rows, an event without a row can be in a topic that was not read. */
+    private Optional<String> unsearchedTopicsNote(PipelineTopics topics) {
         EventTopics searched = topics.searched();
         String advice = " Name the event's topic with --topics.";
         if (topics.names().stream().allMatch(name -> Destination.matches(searched.deadLetters(), name))) {
@@ -215,16 +216,16 @@ public final class Verification {
                         + advice);
     }
 
-    private static boolean missesOrIsLate(Tally tally) {
-        return misses(tally) || tally.count(Kind.OUT_OF_ORDER) > 0;
+    private static boolean hasMissingOrOutOfOrder(Tally tally) {
+        return hasMissing(tally) || tally.count(Kind.OUT_OF_ORDER) > 0;
     }
 
-    private static boolean misses(Tally tally) {
+    private static boolean hasMissing(Tally tally) {
         return tally.count(Kind.LOST) + tally.count(Kind.NOT_RETAINED) > 0;
     }
 
-    /** A misspelt or constant {@code --order-by} would otherwise always be clean. */
-    private boolean ordersNothing(Tally tally) {
+    /** A misspelt or constant {@code --order-by} orders no events, and must not produce a clean result. */
+    private boolean orderByHasNoEffect(Tally tally) {
         return options.orderBy()
                         .filter(order -> !(order instanceof OrderSource.None))
                         .isPresent()
@@ -232,10 +233,11 @@ public final class Verification {
                 && tally.ordered() == 0;
     }
 
+    /** The creation time up to which a row without a record counts as lost rather than pending. */
     private long settledUntilMicros(DeliveryState slots, RowsRead rows) {
         return switch (slots) {
             case RELAYED -> Long.MAX_VALUE;
-            // All but the rows that were read as unpublished: these are the relay's, whatever a slot has confirmed.
+            // Unpublished rows stay pending even if a slot has confirmed them, because the relay delivers them.
             case CONFIRMED, RELAYING -> OutboxColumns.UNPUBLISHED - 1;
             case BEHIND, ELSEWHERE -> Long.MIN_VALUE;
             case MISSING -> rows.readAt().minus(options.grace()).toEpochMilli() * 1_000;
