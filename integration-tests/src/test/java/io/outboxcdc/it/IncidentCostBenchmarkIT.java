@@ -32,9 +32,12 @@ class IncidentCostBenchmarkIT extends RetainedHistory {
                 .splitAsStream(System.getProperty("incident.sizes", "200000,2000000"))
                 .map(Integer::valueOf)
                 .toList()) {
+            System.out.printf(Locale.ROOT, "%tT loading up to %,d events%n", System.currentTimeMillis(), size);
             load(retained, size);
             retained = size;
+            System.out.printf("%tT auditing%n", System.currentTimeMillis());
             audit();
+            System.out.printf("%tT running the commands%n", System.currentTimeMillis());
             for (int run = 0; run < RUNS; run++) {
                 incident();
             }
