@@ -39,6 +39,13 @@ public record ReplayMarker(String name) {
                 : "0";
     }
 
+    /** The condition that a row has a marker. It runs on every retained row, so it avoids converting {@code jsonb} to text. */
+    static String isPresent(MappedTable table) {
+        return fits(table) && table.column(ColumnRole.HEADERS).type().equals("jsonb")
+                ? "jsonb_exists(%s, '%s')".formatted(table.sql(ColumnRole.HEADERS), HeaderText.REPLAY)
+                : count(table) + " > 0";
+    }
+
     /** Which replay of its event a record is; 0 for the original. */
     public static int count(ConsumerRecord<?, ?> record) {
         return record.headers().lastHeader(HeaderText.REPLAY) == null

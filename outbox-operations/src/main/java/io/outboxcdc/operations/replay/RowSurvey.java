@@ -10,9 +10,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The ids and times of outbox rows in a temporary table, so that a recovery need not scan the outbox at each step. Not thread-safe. */
 public final class RowSurvey {
+
+    private interface Step {
+        void run(List<EventTable> sources) throws SQLException;
+    }
 
     /** For queries. Rows that are not {@code own} matter only because they may share an id. */
     public static final String TABLE = "pg_temp.surveyed";
@@ -22,6 +27,14 @@ public final class RowSurvey {
             CREATE TEMPORARY TABLE surveyed (written timestamptz, committed timestamptz, xact xid, target int, replays int, own boolean,
                 id text, aggregate_type text, aggregate_id text)""";
 
+    /** With statistics, the planner looks a few ids up in the index instead of scanning the outbox. */
+    private static final String CREATE_ADDED = """
+            DROP TABLE IF EXISTS pg_temp.added_ids;
+            CREATE TEMPORARY TABLE added_ids (id) AS %s;
+            ANALYZE pg_temp.added_ids""";
+
+    private static final String ADDED = "SELECT id FROM pg_temp.added_ids";
+
     private static final String UNIQUE_ID = """
             EXISTS (SELECT FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = indkey[0]
                 WHERE indrelid = ?::regclass AND attname = ? AND indisunique AND indisvalid AND indnkeyatts = 1 AND indpred IS NULL)""";
@@ -30,6 +43,7 @@ public final class RowSurvey {
     private final List<MappedTable> outboxes;
     private final Function<RowOrder, String> own;
     private long oldestOpen;
+    private boolean mayOmitSharedIds;
 
     /** Uses a connection in auto-commit mode. */
     public RowSurvey(Connection connection, List<MappedTable> outboxes, Function<RowOrder, String> own) {
@@ -38,26 +52,36 @@ public final class RowSurvey {
         this.own = own;
     }
 
-    /** Scans the outboxes for the rows that are not verified. That includes detached partitions, which the audit does not read. */
+    /**
+     * Scans the outboxes for the rows that are not verified. That includes detached partitions, which the audit does not read. It also
+     * includes replayed rows and rows that share an id, for which the audit may have accepted an older record.
+     */
     public void scan(VerifiedHistory verified) throws SQLException {
         oldestOpen = Sql.number(connection, "SELECT pg_snapshot_xmin(pg_current_snapshot())");
-        replace(CREATE, source -> source.detached() ? "true" : verified.lacks("event.xmin"));
-        if (!verified.checkpoints().isEmpty() && !hasUniqueIds()) {
-            // The record of a verified row could pass for that of a newer row with the same id.
-            insert(
-                    EventTable.all(connection, outboxes),
-                    source -> source.detached()
-                            ? "false"
-                            : "NOT " + verified.lacks("event.xmin") + " AND "
-                                    + source.outbox().idAmong("SELECT id FROM " + TABLE));
-        }
+        mayOmitSharedIds = !verified.checkpoints().isEmpty() && !hasUniqueIds();
+        replace(
+                CREATE,
+                source -> source.detached()
+                        ? "true"
+                        : verified.lacks("event.xmin") + " OR " + ReplayMarker.isPresent(source.outbox()));
+        addSharedIds(outbox -> "true");
     }
 
     /** Scans for the rows that have committed since, by transaction id, because writers can set any creation time. */
     public void addNewRows() throws SQLException {
-        replace(
-                "DELETE FROM " + TABLE + " WHERE " + Transactions.since("xact", oldestOpen),
-                source -> Transactions.since("event.xmin", oldestOpen));
+        String fromNewRows = " FROM " + TABLE + " WHERE " + Transactions.since("xact", oldestOpen);
+        replace("DELETE" + fromNewRows, source -> Transactions.since("event.xmin", oldestOpen));
+        addSharedIds(outbox -> outbox.idAmong("SELECT id" + fromNewRows));
+    }
+
+    /** Adds all rows with the ids of a query, even verified ones. */
+    public void add(String ids) throws SQLException {
+        Sql.execute(connection, CREATE_ADDED.formatted(ids));
+        if (Sql.isTrue(connection, "EXISTS (" + ADDED + ")")) {
+            replace(
+                    "DELETE FROM " + TABLE + " WHERE id IN (" + ADDED + ")",
+                    source -> source.outbox().idAmong(ADDED));
+        }
     }
 
     /** A query for the aggregate types of a table. */
@@ -67,13 +91,41 @@ public final class RowSurvey {
                 : table.types("true");
     }
 
-    /** Repeats if maintenance has detached a partition meanwhile, since neither query may have seen its rows. */
+    private void addSharedIds(Function<MappedTable, String> condition) throws SQLException {
+        if (mayOmitSharedIds) {
+            withSources(sources -> add(sharedIds(sources, condition)));
+        }
+    }
+
+    /** One outbox is grouped by its id column rather than by text, so that the primary key's index can answer the query. */
+    private String sharedIds(List<EventTable> sources, Function<MappedTable, String> condition) {
+        MappedTable first = outboxes.get(0);
+        boolean single = outboxes.size() == 1;
+        String column = first.sql(ColumnRole.ID);
+        String rows = sources.stream()
+                .map(source -> "SELECT %s FROM %s WHERE %s"
+                        .formatted(
+                                single ? column : source.outbox().idText(),
+                                source.name(),
+                                condition.apply(source.outbox())))
+                .collect(Collectors.joining(" UNION ALL "));
+        return "SELECT %1$s FROM (%2$s) AS event (%3$s) GROUP BY event.%3$s HAVING count(*) > 1"
+                .formatted(single ? first.idText() : column, rows, column);
+    }
+
     private void replace(String removal, Function<EventTable, String> condition) throws SQLException {
+        withSources(sources -> {
+            Sql.execute(connection, removal);
+            insert(sources, condition);
+        });
+    }
+
+    /** Repeats the step if maintenance has detached a partition meanwhile, since the step may not have seen its rows. */
+    private void withSources(Step step) throws SQLException {
         List<EventTable> sources;
         do {
             sources = EventTable.all(connection, outboxes);
-            Sql.execute(connection, removal);
-            insert(sources, condition);
+            step.run(sources);
         } while (!sources.containsAll(EventTable.all(connection, outboxes)));
     }
 

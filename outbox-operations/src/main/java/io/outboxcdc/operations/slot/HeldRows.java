@@ -3,7 +3,6 @@ package io.outboxcdc.operations.slot;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.HoldTables;
-import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
@@ -54,7 +53,8 @@ final class HeldRows {
     /** The task records its committed steps up to a second late. Replaying those would duplicate their dead letters. */
     static void commitStoredSteps(Connection connection, RecoveryTarget target) throws SQLException {
         List<TableId> outboxes = target.scope().tables().routed(connection);
-        if (!target.scope().tables().pipeline().holdsAggregates() || lostByKafka(connection, target.slot(), outboxes)) {
+        if (!target.scope().tables().pipeline().holdsAggregates()
+                || SlotRegistry.of(connection, target.slot(), outboxes).lostByKafka()) {
             return;
         }
         JsonNode offsets =
@@ -83,10 +83,6 @@ final class HeldRows {
         }
     }
 
-    private static boolean lostByKafka(Connection connection, String slot, List<TableId> outboxes) throws SQLException {
-        return SlotRegistry.of(connection, slot, outboxes).read().stream().anyMatch(SlotRegistration::lostByKafka);
-    }
-
     /** Removes the events that the connector will release itself. */
     static void removeFrom(ReplayQueue queue, Connection connection, String slot, List<MappedTable> tables)
             throws SQLException {
@@ -100,7 +96,7 @@ final class HeldRows {
                     UNCOMMITTED.formatted(
                             held, Sql.related(outbox, "hold_reader").sql(), queue.table()),
                     slot);
-            if (lostByKafka(connection, slot, List.of(outbox))) {
+            if (SlotRegistry.of(connection, slot, List.of(outbox)).lostByKafka()) {
                 Sql.execute(
                         connection,
                         AFTER_LOST_EVENT.formatted(

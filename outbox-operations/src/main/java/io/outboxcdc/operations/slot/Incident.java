@@ -61,11 +61,18 @@ public final class Incident {
         this.affected = new AffectedRows(connection, tables);
     }
 
-    /** Leaves out what the audit has verified, unless it read other topics. Call it before the first comparison. */
+    /**
+     * Leaves out what the audit has verified, unless it read other topics. Call it before the first comparison.
+     *
+     * <p>No checkpoint is used once a task has found that Kafka lost data. A lost commit marker aborts one producer's records, even if
+     * the later record of another producer, by which a checkpoint is validated, survives.
+     */
     public void useCheckpoints(String slot) throws SQLException, InterruptedException {
         Checkpoints all =
                 Checkpoints.ofCurrentRouting(connection, outbox.selected(connection), slot, outbox.pipeline());
-        if (!all.isEmpty() && same(kafka.topics(), EventTopics.of(outbox.pipeline()))) {
+        if (!all.isEmpty()
+                && same(kafka.topics(), EventTopics.of(outbox.pipeline()))
+                && !SlotRegistry.of(connection, slot, outbox.routed(connection)).lostByKafka()) {
             verified = validate(all);
         }
     }
@@ -89,6 +96,10 @@ public final class Incident {
                     searched,
                     log -> PublishedIdTable.load(
                             connection, log, searched, stretchesWithRows(), since, kafka.progress()));
+            if (!checkpoints().isEmpty()) {
+                // The audit may have accepted the dead letter of a row that was corrected or reinserted since.
+                survey.add(PublishedIdTable.LETTER_IDS);
+            }
         } while (!findAffectedRows());
         return topicsRead;
     }

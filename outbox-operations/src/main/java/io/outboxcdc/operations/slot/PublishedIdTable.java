@@ -33,6 +33,9 @@ final class PublishedIdTable {
     /** For queries. {@code delivered} is false for a dead letter or a filtered event, and NULL for an event that is only known to be in the slot. */
     static final String TABLE = "pg_temp.arrived";
 
+    /** A query for the ids of the dead letters, including those before a checkpoint. */
+    static final String LETTER_IDS = "SELECT id FROM " + TABLE + " WHERE in_kafka AND NOT delivered";
+
     /** Between the clocks of databases, workers and brokers. */
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 

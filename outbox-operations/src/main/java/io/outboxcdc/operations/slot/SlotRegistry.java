@@ -62,6 +62,10 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
         return all;
     }
 
+    boolean lostByKafka() throws SQLException {
+        return read().stream().anyMatch(SlotRegistration::lostByKafka);
+    }
+
     /** Since when the pipeline has had a slot, through all recoveries; empty if that is unknown. */
     Optional<Instant> firstRegistered() throws SQLException {
         List<Instant> times = new ArrayList<>();
