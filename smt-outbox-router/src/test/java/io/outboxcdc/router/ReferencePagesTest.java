@@ -100,11 +100,19 @@ class ReferencePagesTest {
         Object value = option.kind.defaultValue();
         String accepted = option.kind.check().toString();
         return "\n### `" + option.key + "`\n\n" + option.doc + "\n\n"
-                + (typeOf(option).equals("string") ? "" : "- Type: " + typeOf(option) + "\n")
-                + (accepted.isEmpty() || accepted.equals("the name of a column")
+                + (typeOf(option).equals("string") || !accepted.isEmpty() ? "" : "- Type: " + typeOf(option) + "\n")
+                + (accepted.isEmpty()
+                                || accepted.equals("the name of a column")
+                                || namesEveryChoice(option.doc, accepted)
                         ? ""
                         : "- Accepted: " + accepted + "\n")
                 + (value == null ? "" : "- Default: `" + value + "`\n");
+    }
+
+    private static boolean namesEveryChoice(String doc, String accepted) {
+        return accepted.startsWith("one of ")
+                && Arrays.stream(accepted.substring("one of ".length()).split(", "))
+                        .allMatch(doc::contains);
     }
 
     private static String typeOf(RouterOption option) {
@@ -171,7 +179,7 @@ class ReferencePagesTest {
                 ## Errors after the router
 
                 With `OutboxConnector`, later transforms can change a letter's topic and key, and add headers. They cannot drop it or
-                change its value, so masking does not apply. What a converter rejects of a letter or heartbeat is written as plain text.
+                change its value, so masking does not apply. If a converter rejects part of a letter or heartbeat, that part is written as plain text.
 
                 | A later transform, converter or schema registry | Result |
                 | --- | --- |

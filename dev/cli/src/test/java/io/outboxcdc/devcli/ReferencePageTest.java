@@ -60,8 +60,7 @@ class ReferencePageTest {
                 | `--bootstrap-servers`, `--kafka-config` | `KAFKA_BOOTSTRAP_SERVERS` | `kafka.<client property>` |
                 | `--connect-url`, `--connect-user` | `CONNECT_URL`, `CONNECT_USER`, `CONNECT_PASSWORD` | `connect.url`, `connect.user`, `connect.password` |
 
-                `up` prints shell assignments for `JDBC_URL` (with a password only for the embedded database),
-                `KAFKA_BOOTSTRAP_SERVERS`, `CONNECT_URL`, `MONITOR_URL`, `POSTGRES_PID` (embedded only), `KAFKA_PID` and `CONNECT_PID`.
+                `up` prints [shell assignments](../tutorial/first-event.md#1-start-a-pipeline); the password and `POSTGRES_PID` appear only for the embedded database.
                 `demo` without `--exit` prints `MONITOR_URL` to stderr after the first event. Both print alerts to stderr.
                 """);
         List<CommandLine> commands = commands(root).toList();
@@ -100,6 +99,9 @@ class ReferencePageTest {
                 .forEach(spec::remove);
         Map<String, String> exitCodes = new LinkedHashMap<>(spec.usageMessage().exitCodeList());
         exitCodes.values().removeAll(List.of("failed", "the command failed", "could not check", "invalid arguments"));
+        if (exitCodes.size() == 1) {
+            exitCodes.remove("0");
+        }
         spec.usageMessage().exitCodeList(exitCodes);
     }
 
@@ -114,6 +116,11 @@ class ReferencePageTest {
                     + Stream.of(spec.aliases())
                             .map(alias -> "`" + alias + "` is an alias.\n")
                             .collect(Collectors.joining());
+        }
+        // The performance page shows how the benchmarks are run.
+        if (name.startsWith("outboxctl bench ")) {
+            return heading + String.join(" ", spec.usageMessage().description())
+                    + " See `--help` and [performance](performance.md).\n";
         }
         List<OptionSpec> options = spec.options().stream()
                 .filter(option -> !option.hidden() && !common.contains(text(option)))

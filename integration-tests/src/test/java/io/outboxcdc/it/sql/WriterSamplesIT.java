@@ -131,9 +131,9 @@ class WriterSamplesIT {
         List<String> statements = Pattern.compile("`(INSERT INTO outbox [^`]+)`")
                 .matcher(Files.readString(TestHome.path().resolve("docs/how-to/write-events.md")))
                 .results()
-                .map(found -> found.group(1).replace("%s", "?").replaceAll("\\$\\d", "?"))
+                .map(found -> found.group(1).replaceAll("\\$\\d", "?"))
                 .toList();
-        assertThat(statements).hasSize(3);
+        assertThat(statements).hasSize(1);
 
         try (Connection connection = DriverManager.getConnection(database.url("shop") + "&stringtype=unspecified")) {
             for (String statement : statements) {
