@@ -17,6 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.StringWriter;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -96,6 +98,35 @@ class KafkaContinuityMatrixIT {
                     StartupProgress.SILENT)) {
                 incident.deployedTo(other, "renamed").assertGapAndRecover();
             }
+        }
+    }
+
+    /** As in a power failure: the offset survives, and the receipt is older than the records that one topic loses. */
+    @ParameterizedTest
+    @EnumSource
+    void lossOfTheLastRecordsBeforeAWorkerCrash(Profile profile) throws Exception {
+        try (FaultStack stack = FaultStack.start(profile)) {
+            KafkaIncident incident = KafkaIncident.on(stack, profile);
+            create(incident, new NewTopic(TOPIC, 30, (short) 1));
+            incident.deliver(60);
+            BrokerDisk.backUp(stack.stack());
+            crashBeforeTheNextReceipt(incident);
+            BrokerDisk.restoreTopic(stack.stack(), TOPIC);
+            stack.worker().start();
+            String now = incident.query("SELECT pg_current_wal_insert_lsn()");
+            await().atMost(SOON)
+                    .failFast(
+                            "the task has passed the gap",
+                            () -> incident.query("SELECT confirmed_flush_lsn > '" + now + "' FROM pg_replication_slots")
+                                    .equals("t"))
+                    .until(() -> incident.failure().contains("OFFSET_GAP:"));
+            incident.assertGapAndRecover();
+
+            // The same crashes, without a loss.
+            crashBeforeTheNextReceipt(incident);
+            FaultStack.killAndStart(stack.broker());
+            stack.worker().start();
+            incident.deliver(1);
         }
     }
 
@@ -195,6 +226,18 @@ class KafkaContinuityMatrixIT {
         incident.write(1);
         incident.stack().connectProcess().start();
         incident.assertGapAndRecover();
+    }
+
+    private static void crashBeforeTheNextReceipt(KafkaIncident incident) throws Exception {
+        try (Connection blocker = incident.stack().postgres().connect();
+                Statement statement = blocker.createStatement()) {
+            blocker.setAutoCommit(false);
+            statement.execute("SELECT FROM outbox_slot FOR UPDATE");
+            incident.deliver(1);
+            incident.stack().connectProcess().kill();
+            await().until(() -> incident.query("SELECT count(*) FROM pg_locks WHERE NOT granted")
+                    .equals("0"));
+        }
     }
 
     private static void create(KafkaIncident incident, NewTopic topic) throws Exception {

@@ -127,6 +127,7 @@ class RestartPositionsIT extends PipelineTrials {
                     "outbox_system_id",
                     "outbox_timeline",
                     "outbox_stream",
+                    "outbox_acks",
                     "delivery_guard",
                     "exactly_once",
                     "offset_flush_interval_ms"));

@@ -4,6 +4,7 @@ import io.outboxcdc.router.internal.acks.TopicMarks.Mark;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -104,6 +105,20 @@ final class Acknowledgements {
             topic.partitions.forEach(
                     (number, known) -> marks.put(number, new Mark(known.end, known.checkedEnd, known.epoch)));
             all.put(name, new TopicMarks(topic.id, marks));
+        });
+        return all;
+    }
+
+    synchronized PartitionEnds ends(boolean withMarkers) {
+        PartitionEnds all = new PartitionEnds();
+        topics.forEach((name, topic) -> {
+            long[] ends = new long[Collections.max(topic.partitions.keySet()) + 1];
+            topic.partitions.forEach((number, known) -> {
+                // A sequence of 0 belongs to an earlier task, whose delivery mode may have been another.
+                int marker = withMarkers && known.sequence > 0 ? 1 : 0;
+                ends[number] = Math.max(known.end + marker, known.checkedEnd);
+            });
+            all.topics.put(name, new PartitionEnds.Topic(topic.id, ends));
         });
         return all;
     }

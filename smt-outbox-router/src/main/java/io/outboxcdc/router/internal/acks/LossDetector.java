@@ -44,6 +44,7 @@ public final class LossDetector {
     private volatile Optional<String> clusterId = Optional.empty();
     private volatile Optional<String> loss = Optional.empty();
     private volatile Function<String, ConnectException> failure = ConnectException::new;
+    private volatile AcksLabel label = AcksLabel.OFF;
     private volatile boolean topicDeleted;
 
     public LossDetector(Logs logs) {
@@ -72,6 +73,19 @@ public final class LossDetector {
 
     public Map<String, TopicMarks> marks() {
         return acknowledgements.marks();
+    }
+
+    /** {@code withMarkers} adds the marker that ends the last transaction on each partition. */
+    public PartitionEnds ends(boolean withMarkers) {
+        return acknowledgements.ends(withMarkers);
+    }
+
+    public AcksLabel label() {
+        return label;
+    }
+
+    public void labelWith(AcksLabel sinceReceipt) {
+        label = sinceReceipt;
     }
 
     /** Starts over, for a task that is about to deliver everything again. */
@@ -183,7 +197,7 @@ public final class LossDetector {
             TopicPartition partition = entry.getKey();
             End end = entry.getValue();
             Mark mark = Objects.requireNonNull(marks.get(partition));
-            long expected = Math.max(mark.end(), mark.checkedEnd());
+            long expected = mark.reached();
             long kept = surviving.getOrDefault(partition, mark.checkedEnd());
             if (end.offset() < expected || kept < mark.checkedEnd()) {
                 long from = kept < mark.checkedEnd() ? kept : end.offset();

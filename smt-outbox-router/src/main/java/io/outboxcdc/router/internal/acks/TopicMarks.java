@@ -17,7 +17,13 @@ public record TopicMarks(String id, Map<Integer, Mark> partitions) {
      * @param checkedEnd an offset that the partition had reached in leader epoch {@code epoch}
      * @param epoch -1 if unknown
      */
-    public record Mark(long end, long checkedEnd, int epoch) {}
+    public record Mark(long end, long checkedEnd, int epoch) {
+
+        /** The highest end offset that the partition is known to have had. */
+        public long reached() {
+            return Math.max(end, checkedEnd);
+        }
+    }
 
     /** Reads what {@link #text} wrote. */
     public static TopicMarks parse(String text) {

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.continuity;
 
+import io.outboxcdc.router.internal.acks.AcksLabel;
 import io.outboxcdc.router.internal.offset.LabelledOffset;
 import io.outboxcdc.router.internal.offset.SourceOffset;
 import io.outboxcdc.router.internal.offset.StoredPosition;
@@ -8,9 +9,11 @@ import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * One replication stream whose start was checked. Debezium streams over another connection, which a failover can have led to
@@ -22,6 +25,7 @@ final class CheckedStream {
     private final ServerSnapshot server;
     private final ReceiptWriter receipts;
     private final Map<String, Object> labels;
+    private final Supplier<Map<String, ?>> currentLabels = this::withAcks;
     private volatile long start;
     private volatile long confirmed;
     private volatile Map<String, ?> lastStored = Map.of();
@@ -79,7 +83,17 @@ final class CheckedStream {
     }
 
     Map<String, ?> labelled(Map<String, ?> offset) {
-        return new LabelledOffset(offset, labels, start);
+        return new LabelledOffset(offset, currentLabels, start);
+    }
+
+    private Map<String, ?> withAcks() {
+        String acks = receipts.acksLabel();
+        if (acks.isEmpty()) {
+            return labels;
+        }
+        Map<String, Object> all = new HashMap<>(labels);
+        all.put(AcksLabel.NAME, acks);
+        return all;
     }
 
     /** What may be confirmed to the slot. Until this stream stores an offset, Kafka can hold one of an abandoned history. */

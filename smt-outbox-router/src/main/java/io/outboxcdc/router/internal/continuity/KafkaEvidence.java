@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.continuity;
 
+import io.outboxcdc.router.internal.acks.AcksLabel;
 import io.outboxcdc.router.internal.acks.LossDetector;
 import io.outboxcdc.sql.internal.task.GapRule.Kafka;
 import io.outboxcdc.sql.internal.task.Receipt;
@@ -16,7 +17,7 @@ import java.util.Optional;
  */
 record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean answered) {
 
-    static KafkaEvidence read(Optional<LossDetector> detector, Optional<Receipt> stored) {
+    static KafkaEvidence read(Optional<LossDetector> detector, Optional<Receipt> stored, OffsetLabels offset) {
         String cluster = detector.map(kafka -> kafka.clusterId()
                         .orElseThrow(() -> new RetriableException("Waiting for Kafka to report its cluster id.")))
                 .orElse("");
@@ -33,7 +34,8 @@ record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean answered)
             return lost(cluster, "they went to cluster " + receipt.cluster() + ", and this is cluster " + cluster);
         }
         LossDetector kafka = detector.get();
-        kafka.adopt(ReceiptJson.of(receipt).marks());
+        ReceiptJson json = ReceiptJson.of(receipt);
+        kafka.adopt(AcksLabel.merge(json.marks(), offset.acksSince(json.stream())));
         boolean answered = kafka.check();
         Kafka found = answered && !kafka.sawDeletedTopic() ? Kafka.INTACT : Kafka.UNPROVEN;
         return kafka.loss().map(loss -> lost(cluster, loss)).orElse(new KafkaEvidence(cluster, found, "", answered));

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.continuity;
 
+import io.outboxcdc.router.internal.acks.AcksLabel;
 import io.outboxcdc.router.internal.offset.SourceOffset;
 import io.outboxcdc.sql.internal.task.GapRule;
 
@@ -40,6 +41,11 @@ record OffsetLabels(Map<String, ?> offset) {
         return String.valueOf(offset.get(STREAM));
     }
 
+    /** Empty for an offset of an earlier stream, whose marks the receipt either includes or has dropped after a recovery. */
+    String acksSince(String receiptStream) {
+        return offset.get(AcksLabel.NAME) instanceof String acks && stream().compareTo(receiptStream) >= 0 ? acks : "";
+    }
+
     boolean isOfSameStream(Map<String, ?> other) {
         return Objects.equals(offset.get(STREAM), other.get(STREAM));
     }
@@ -69,7 +75,7 @@ record OffsetLabels(Map<String, ?> offset) {
 
     Map<String, Object> removed() {
         Map<String, Object> plain = new HashMap<>(offset);
-        plain.keySet().removeAll(List.of(SYSTEM_ID, TIMELINE, STREAM, SLOT_MAY_LEAD));
+        plain.keySet().removeAll(List.of(SYSTEM_ID, TIMELINE, STREAM, SLOT_MAY_LEAD, AcksLabel.NAME));
         plain.keySet().removeAll(ABANDONED);
         return plain;
     }

@@ -51,6 +51,10 @@ record ReceiptJson(JsonNode json) {
                 .toString();
     }
 
+    String stream() {
+        return json.path("stream").asText();
+    }
+
     /** The cluster that lacks events, which need not be the one that received them. */
     String lossCluster() {
         return json.path("loss_cluster").asText();

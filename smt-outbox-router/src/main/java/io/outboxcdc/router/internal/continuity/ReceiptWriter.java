@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.continuity;
 
+import io.outboxcdc.router.internal.acks.AcksLabel;
 import io.outboxcdc.router.internal.acks.LossDetector;
 import io.outboxcdc.router.internal.acks.TopicMarks;
 import org.slf4j.Logger;
@@ -53,6 +54,7 @@ final class ReceiptWriter {
             thread.setDaemon(true);
             return thread;
         });
+        labelOffsetsSince(Map.of());
     }
 
     /** To be called once the stream is known to read the server that was checked. */
@@ -80,6 +82,20 @@ final class ReceiptWriter {
                 writeIfChanged(content);
             }
         }
+    }
+
+    /** With at-least-once, Connect reads an offset after its records are acknowledged. With exactly-once, the producer adds the label. */
+    String acksLabel() {
+        return detector.filter(kafka -> !author.exactlyOnce())
+                .map(kafka -> kafka.label().text(kafka.ends(false)))
+                .orElse("");
+    }
+
+    private void labelOffsetsSince(Map<String, TopicMarks> receipt) {
+        AcksLabel label = isWritable() && check.registry().takesReceipts()
+                ? new AcksLabel(topic -> !topic.startsWith(heartbeatPrefix), receipt)
+                : AcksLabel.OFF;
+        detector.ifPresent(kafka -> kafka.labelWith(label));
     }
 
     private void refresh(long position) {
@@ -127,9 +143,11 @@ final class ReceiptWriter {
                                 KafkaEvidence.lost(author.cluster(), content.loss.get()));
                 check.registry().markReplayPending(session, settings.slot(), registered);
             } else {
-                String receipt = ReceiptJson.text(author, content.position, content.offset, marks());
+                Map<String, TopicMarks> marks = marks();
+                String receipt = ReceiptJson.text(author, content.position, content.offset, marks);
                 check.registry()
                         .recordDelivered(session, settings.slot(), content.position, receipt, written.isEmpty());
+                labelOffsetsSince(marks);
             }
             written = Optional.of(content);
             failing = false;

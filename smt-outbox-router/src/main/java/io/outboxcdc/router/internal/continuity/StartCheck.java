@@ -33,8 +33,8 @@ record StartCheck(
             ServerSnapshot server = new ServerReader(session).read(settings.slot(), registry);
             // After the slot: a predecessor stores an offset before it confirms it.
             Map<String, ?> stored = offset.get();
-            KafkaEvidence kafka =
-                    KafkaEvidence.read(detector, server.registration().flatMap(SlotRow::receipt));
+            KafkaEvidence kafka = KafkaEvidence.read(
+                    detector, server.registration().flatMap(SlotRow::receipt), new OffsetLabels(stored));
             SlotProbe probe = new SlotProbe(session, settings);
             Continuity continuity = new Continuity(
                     settings.connector(),

@@ -51,12 +51,14 @@ final class GuardedProducer {
     private final PendingWrites pending;
     private final BatchLimit batchLimit;
     private final BrokerTurns turns = new BrokerTurns();
+    private final PartitionGrouping grouping;
     private final GroupedSends grouped;
     private final Optional<String> offsetsTopic;
     private volatile @Nullable DeliveryException stall;
     private volatile @Nullable DeliveryException rejection;
     private final AtomicLong sends = new AtomicLong();
     private volatile @Nullable LossDetector losses;
+    private volatile Optional<TransactionAcks> acks = Optional.empty();
     private volatile Runnable beforeCommit = () -> {};
 
     GuardedProducer(
@@ -68,6 +70,7 @@ final class GuardedProducer {
         this.producer = producer;
         this.pending = pending;
         this.batchLimit = batchLimit;
+        this.grouping = grouping;
         this.offsetsTopic = offsetsTopic;
         grouped = new GroupedSends(
                 grouping, turns, offsetsTopic.map(topic -> new SendRounds(producer, pending)), this::dispatch);
@@ -92,6 +95,7 @@ final class GuardedProducer {
 
     void reportTo(LossDetector detector) {
         losses = detector;
+        acks = offsetsTopic.map(topic -> new TransactionAcks(detector, grouping));
     }
 
     void beforeCommit(Runnable action) {
@@ -134,6 +138,9 @@ final class GuardedProducer {
         if (method.getName().equals("send") && arguments.length == 2) {
             return send((ProducerRecord<byte[], byte[]>) arguments[0], (Callback) arguments[1]);
         }
+        if (method.getName().equals("abortTransaction")) {
+            acks.ifPresent(TransactionAcks::abort);
+        }
         if (NEEDS_EARLIER_SENDS.contains(method.getName())) {
             grouped.release();
         }
@@ -154,13 +161,15 @@ final class GuardedProducer {
         // An offset is one small record, and the connector may lack the ACL to read that topic's limit.
         if (isOffset(record)) {
             grouped.releaseBefore(record);
-            return dispatch(record, callback);
+            return dispatch(acks.map(next -> next.labelled(record)).orElse(record), callback);
         }
         if (batchLimit.startsNewBatch(record)) {
             grouped.release();
             producer.flush();
         }
-        return grouped.send(record, callback);
+        Future<RecordMetadata> result = grouped.send(record, callback);
+        acks.ifPresent(next -> next.expect(record));
+        return result;
     }
 
     private boolean isOffset(ProducerRecord<byte[], byte[]> record) {
@@ -202,12 +211,21 @@ final class GuardedProducer {
             throwIfStalled();
             // These records would overtake the lost ones.
             Optional.ofNullable(losses).ifPresent(LossDetector::throwIfLost);
+            acks.ifPresent(this::correctOffsets);
             long start = System.nanoTime();
             Object result = forward(method, arguments);
             turns.committed(System.nanoTime() - start);
             return result;
         } finally {
             write.finish();
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed send fails the commit
+    private void correctOffsets(TransactionAcks transaction) {
+        for (ProducerRecord<byte[], byte[]> offset : transaction.corrections()) {
+            dispatch(offset, (metadata, error) -> {});
+            producer.flush();
         }
     }
 
