@@ -1,5 +1,7 @@
 package io.outboxcdc.admin.internal.state;
 
+import java.util.Optional;
+
 /**
  * A slot's state.
  *
@@ -10,5 +12,10 @@ public record StateFinding(SlotState state, String cause, String next, String re
 
     public StateFinding(SlotState state, String cause, String next) {
         this(state, cause, next, "");
+    }
+
+    /** The result of a check whose state applies. */
+    static Optional<StateFinding> of(SlotState state, String cause, String next) {
+        return Optional.of(new StateFinding(state, cause, next));
     }
 }
