@@ -207,8 +207,8 @@ CALL public.outbox_adopt('{}', ARRAY['public.outbox_adopt(text[], text[])', 'pub
 CREATE TABLE IF NOT EXISTS public.outbox_schema_version (
     script     text        PRIMARY KEY,
     version    text        NOT NULL,
-    settings   jsonb       NOT NULL, -- in effect after the script
-    given      jsonb       NOT NULL, -- passed to this run; only those that the catalog cannot always show
+    settings   jsonb       NOT NULL, -- the settings in effect after the script
+    given      jsonb       NOT NULL, -- settings passed to this run that the catalog cannot always show
     applied_at timestamptz NOT NULL DEFAULT clock_timestamp(),
     applied_by name        NOT NULL DEFAULT session_user
 );
@@ -227,7 +227,7 @@ BEGIN
     EXECUTE $settings$
         SELECT recorded || jsonb_strip_nulls(jsonb_build_object(
             'payload_type', (SELECT atttypid::regtype::text FROM pg_attribute WHERE attrelid = t.oid AND attname = 'payload'),
-            -- The check contains only the prefix's length, which is all that the scripts need.
+            -- The check constraint records only the topic prefix's length, which is all that the scripts need.
             'topic_prefix', CASE WHEN length(prefix) = 249 - limits[1]::int THEN prefix ELSE repeat('x', 249 - limits[1]::int) END,
             'max_record_bytes', limits[2],
             'allow_null_payload', CASE limits[3] WHEN 'true' THEN 'on' WHEN 'false' THEN 'off' END,
@@ -267,7 +267,8 @@ CREATE OR REPLACE FUNCTION public.outbox_installed_settings() RETURNS jsonb
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $installed$
     SELECT public.outbox_read_settings(coalesce(
             (SELECT settings FROM public.outbox_schema_version ORDER BY applied_at DESC LIMIT 1), '{}'))
-        -- To drop a column, operators pass this setting once and then reapply the same script without it.
+        -- Do not keep publish_created_at if it was passed to this release's scripts: to drop a column, operators pass it once and
+        -- then reapply the same script without it.
         - ARRAY(SELECT 'publish_created_at' FROM public.outbox_schema_version
             WHERE version = '0.4.0' AND given ->> 'publish_created_at' IS NOT NULL)
 $installed$;
@@ -285,7 +286,7 @@ CALL public.outbox_adopt(ARRAY['public.outbox_schema_version'], ARRAY['public.ou
     'public.outbox_installed_settings()', 'public.outbox_record_script(text, text, jsonb)']);
 REVOKE ALL ON ROUTINE public.outbox_read_settings(jsonb), public.outbox_installed_settings(),
     public.outbox_record_script(text, text, jsonb) FROM PUBLIC;
-GRANT EXECUTE ON FUNCTION public.outbox_read_settings(jsonb), public.outbox_installed_settings() TO outbox_cdc; -- for 40_slot.sql
+GRANT EXECUTE ON FUNCTION public.outbox_read_settings(jsonb), public.outbox_installed_settings() TO outbox_cdc; -- 40_slot.sql may run as outbox_cdc
 GRANT SELECT ON public.outbox_schema_version TO outbox_cdc, outbox_monitor;
 
 CALL public.outbox_record_script('15_event_rules.sql', '0.4.0');

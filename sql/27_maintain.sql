@@ -40,7 +40,7 @@ BEGIN
                 WHEN 'delete' THEN
                     batch := batch + 1;
                     again := batch < batches AND (SELECT deleted FROM public.outbox_delete_old())
-                        > (SELECT batch_rows / 2 FROM public.outbox_upkeep); -- large rows of a full batch may stay
+                        > (SELECT batch_rows / 2 FROM public.outbox_upkeep); -- half, because a full batch deletes fewer rows if large ones are kept
                 WHEN 'close' THEN
                     candidate := (SELECT closed FROM public.outbox_close_partition());
                 WHEN 'detach' THEN

@@ -67,7 +67,8 @@ BEGIN
         ON CONFLICT (slot_name) DO UPDATE SET publication_name = excluded.publication_name
             WHERE registered.publication_name <> excluded.publication_name;
 
-        -- A new shard takes over the rows of the pipeline's earlier slots. A manual recovery may precede the upgrade of 20_outbox.sql.
+        -- A new shard inherits first_registered_at from the pipeline's earlier slots, because it takes over their rows. The
+        -- column may be missing, since a manual recovery can precede the upgrade of 20_outbox.sql.
         IF FOUND AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_slot'::regclass AND attname = 'first_registered_at') THEN
             UPDATE public.outbox_slot SET first_registered_at = (
                 SELECT min(first_registered_at) FROM public.outbox_slot

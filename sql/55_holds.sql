@@ -27,7 +27,7 @@ BEGIN
         place          bigint      NOT NULL, -- the order among the events of one key
         event_id       text        NOT NULL,
         source_lsn     text        NOT NULL, -- as in the dead letter's header
-        reason         text,                 -- of a dead letter; NULL for a follower
+        reason         text,                 -- why the event is a dead letter; NULL for a follower
         held_at        timestamptz NOT NULL DEFAULT now(),
         added_step     bigint      NOT NULL,
         removed_step   bigint,
@@ -46,7 +46,7 @@ BEGIN
 
     CREATE TABLE public.outbox_hold_reader (
         slot_name      text   PRIMARY KEY,
-        first_step     bigint NOT NULL DEFAULT 0, -- of the current stream; fences earlier tasks
+        first_step     bigint NOT NULL DEFAULT 0, -- the current stream's first step; fences earlier tasks
         start_lsn      bigint NOT NULL DEFAULT 0, -- where that stream started
         committed_step bigint NOT NULL DEFAULT 0, -- steps up to this one are final
         version        bigint NOT NULL DEFAULT 0, -- counts writes, which reveals those lost in a failover

@@ -79,7 +79,7 @@ BEGIN
     IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'outbox_relay') THEN
         CREATE ROLE outbox_relay LOGIN;
     END IF;
-    -- At the first installation only, so that applying this again does not undo a REVOKE.
+    -- Grant CONNECT only at the first installation, so that reapplying this script does not undo a REVOKE.
     IF to_regclass('public.outbox_shard') IS NULL
             AND NOT has_database_privilege('outbox_relay', current_database(), 'CONNECT') THEN
         EXECUTE format('GRANT CONNECT ON DATABASE %I TO outbox_relay', current_database());

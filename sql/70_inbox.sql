@@ -207,7 +207,7 @@ BEGIN
     END LOOP;
     -- The end of this script sets the table's comment, so an empty table without one was just created.
     is_new := obj_description('public.inbox'::regclass, 'pg_class') IS NULL AND NOT EXISTS (SELECT FROM public.inbox);
-    -- At the first installation only, so that applying this again does not undo a REVOKE.
+    -- Grant CONNECT only at the first installation, so that reapplying this script does not undo a REVOKE.
     IF is_new AND NOT has_database_privilege('inbox_consumer', current_database(), 'CONNECT') THEN
         EXECUTE format('GRANT CONNECT ON DATABASE %I TO inbox_consumer', current_database());
     END IF;

@@ -35,7 +35,7 @@ BEGIN
         RAISE EXCEPTION 'table public.outbox belongs to a pipeline with another name'
             USING ERRCODE = 'wrong_object_type', HINT = 'Use the copy of this script that outboxctl init writes for that --name.';
     END IF;
-    -- Maintenance must not see a new filter before the registry knows it.
+    -- Lock out maintenance, which would report a gap if it saw a new row filter before outbox_slot records it.
     PERFORM pg_advisory_xact_lock(hashtextextended('outbox upkeep', 0));
     SELECT array_agg(oid) FILTER (WHERE note NOT LIKE 'resharding: %'), array_agg(oid) FILTER (WHERE note = 'resharding: prepared'),
         array_agg(oid) FILTER (WHERE note LIKE 'resharding: closed %') INTO former, prepared, closed

@@ -83,7 +83,7 @@ public final class Outboxctl {
     /** Runs one command and exits with 0 on success, 1 on failure, or 2 for invalid arguments. */
     public static void main(String[] arguments) {
         DriverLog.withholdUrls();
-        // Built directly on the streams, so that checkError() reports a closed pipe.
+        // The writers are built directly on the streams, so that checkError() reports a closed pipe.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
         System.exit(execute(commandLine(System.getenv(), Interruption.install()), out, err, arguments));
@@ -124,7 +124,10 @@ public final class Outboxctl {
                 .setExecutionExceptionHandler(new ErrorReport(interruption));
     }
 
-    /** Help keeps its colors. All other output can quote rows, records or servers, so its control characters are escaped. */
+    /**
+     * Runs the command. Help keeps its colors. All other output can quote rows, records or servers, so its control characters are
+     * escaped.
+     */
     private static int executeEscaped(ParseResult parsed) {
         Integer help = CommandLine.executeHelpRequest(parsed);
         if (help != null) {
@@ -135,7 +138,7 @@ public final class Outboxctl {
         return new CommandLine.RunLast().execute(parsed);
     }
 
-    /** A bare number is seconds. */
+    /** Parses a duration. A bare number means seconds. */
     private static Duration duration(String text) {
         try {
             return Values.duration(text.matches("\\d+") ? text + "s" : text);
@@ -155,11 +158,14 @@ public final class Outboxctl {
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 
-    /** picocli quotes an unmatched argument, which can be a URL with a password after a misspelled option. */
+    /**
+     * Removes passwords from an error message. picocli quotes an unmatched argument, which can be a URL with a password after a
+     * misspelled option.
+     */
     private static String withoutPasswords(ParameterException wrong, String[] arguments) {
         List<String> quoted = new ArrayList<>(List.of(arguments));
         if (wrong instanceof UnmatchedArgumentException unmatched) {
-            // These include the arguments from an @file.
+            // The unmatched arguments include those read from an @file.
             quoted.addAll(unmatched.getUnmatched());
         }
         String told = String.valueOf(wrong.getMessage());

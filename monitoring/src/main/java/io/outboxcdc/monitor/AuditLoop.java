@@ -55,7 +55,7 @@ record AuditLoop(DatabaseTarget database, List<ExpectedSlot> shards, List<Connec
         }
     }
 
-    /** Returns why the round failed, or empty text. Shards share their routing, so any one's configuration serves. */
+    /** Returns why the round failed, or empty text. Shards share their routing, so the configuration of any shard will do. */
     private String attempt(Audit audit) throws InterruptedException {
         try {
             for (ExpectedSlot.ConnectorRef connector :

@@ -58,7 +58,7 @@ final class SlotDetails {
                         && slot.expected().slot().equals(labels.get("slot")));
     }
 
-    /** After some faults, events can still be missing although the slot is healthy again. */
+    /** Advice for a resolved alert. After some faults, events can still be missing although the slot is healthy again. */
     private static String missed(AlertRule rule, SlotStatus slot) {
         return switch (rule) {
             case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, OFFSET_AHEAD, PUBLICATION_BROKEN ->

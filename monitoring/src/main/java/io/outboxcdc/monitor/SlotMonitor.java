@@ -119,7 +119,10 @@ public final class SlotMonitor implements AutoCloseable {
         loop.execute(this::saveIfAlertSent);
     }
 
-    /** Also called before each sample, because samples that overrun their interval would starve a queued save. */
+    /**
+     * Saves the state if an alert was sent. It is also called before each sample, because samples that overrun their interval
+     * would starve a queued save.
+     */
     private void saveIfAlertSent() {
         if (told.getAndSet(false)) {
             save(clock.instant());
@@ -190,7 +193,7 @@ public final class SlotMonitor implements AutoCloseable {
 
     private void tick() {
         long begin = System.nanoTime();
-        // After a slow sample, the scheduler runs the missed ones at once. They would show nothing new.
+        // Skip the missed samples that the scheduler runs at once after a slow one. They would show nothing new.
         if (samples > 0 && (begin - begun) * 2 < configuration.sampleInterval().toNanos()) {
             return;
         }

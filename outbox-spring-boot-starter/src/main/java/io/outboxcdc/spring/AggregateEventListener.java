@@ -36,7 +36,7 @@ final class AggregateEventListener implements ApplicationListener<ApplicationEve
         return false;
     }
 
-    /** First, so that an event precedes those that other listeners raise in response. */
+    /** Runs first, so that an event precedes those that other listeners raise in response. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;

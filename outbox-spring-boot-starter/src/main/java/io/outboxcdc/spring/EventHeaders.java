@@ -41,7 +41,7 @@ final class EventHeaders extends MessageHeaders {
         });
     }
 
-    /** A proxy, because the signature of {@code toMessage} differs between Spring Kafka 3 and 4. */
+    /** Wraps the converter in a dynamic proxy, because the signature of {@code toMessage} differs between Spring Kafka 3 and 4. */
     static RecordMessageConverter decorate(RecordMessageConverter converter, List<ListenerMethod> methods) {
         Map<String, Class<?>> declared = new HashMap<>();
         methods.forEach(method -> declared.putAll(method.headers()));

@@ -66,7 +66,10 @@ final class EventTypeRouter implements RecordHandler {
         return Outcome.SKIPPED;
     }
 
-    /** A deserializer with a default type reads every event as that class, which a sealed parameter would accept. */
+    /**
+     * Checks that the payload's class matches its event type. A deserializer with a default type reads every event as that class,
+     * which a sealed parameter would accept.
+     */
     private static void requireType(String eventType, @Nullable Object value) {
         if (value != null) {
             EventDescriptor.of(value.getClass())

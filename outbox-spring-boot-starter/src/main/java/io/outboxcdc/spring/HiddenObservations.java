@@ -17,7 +17,7 @@ final class HiddenObservations implements ObservationRegistry {
 
     private HiddenObservations() {}
 
-    /** Which adapters have the property depends on the version of Spring Kafka. */
+    /** Sets this registry on a listener adapter, if it accepts one. That depends on the version of Spring Kafka. */
     static void installOn(Object listener) {
         BeanWrapper adapter = PropertyAccessorFactory.forBeanPropertyAccess(listener);
         if (adapter.isWritableProperty(PROPERTY)) {

@@ -114,7 +114,10 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
         return effective;
     }
 
-    /** Sees only records that the inbox could not store. Spring's default would skip them after ten attempts. */
+    /**
+     * An error handler that retries forever. It sees only records that the inbox could not store, which Spring's default would
+     * skip after ten attempts.
+     */
     private static DefaultErrorHandler neverSkipping() {
         ExponentialBackOff backOff = new ExponentialBackOff(50, 1.5);
         backOff.setMaxInterval(MAX_BACKOFF_MILLIS);

@@ -81,7 +81,7 @@ record InboxDatabase(DataSource dataSource, PlatformTransactionManager manager) 
                 == TransactionTracker.resourceKey(source);
     }
 
-    /** The JDBC, JPA and Hibernate managers share this property, but no interface for it. */
+    /** The transaction manager's data source. The JDBC, JPA and Hibernate managers share this property, but no interface for it. */
     private static Optional<DataSource> sourceOf(PlatformTransactionManager manager) {
         BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(manager);
         return properties.isReadableProperty("dataSource")

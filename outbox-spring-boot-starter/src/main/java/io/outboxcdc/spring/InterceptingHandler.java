@@ -16,7 +16,10 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Applies the application's interceptor to each attempt. The container would show it raw bytes, and no retries. */
+/**
+ * Applies the application's interceptor to each attempt. If the container applied it, it would see only raw bytes, and no
+ * retries.
+ */
 final class InterceptingHandler implements RecordHandler {
 
     /** Set while a container's thread passes a record to the inbox. */
@@ -49,12 +52,13 @@ final class InterceptingHandler implements RecordHandler {
             completion.failure = e;
             throw e;
         } finally {
-            // Last, so that the JPA flush and the listener's callbacks still have the interceptor's context.
+            // Register the completion last, so that the JPA flush and the listener's callbacks still have the
+            // interceptor's context.
             TransactionSynchronizationManager.registerSynchronization(completion);
         }
     }
 
-    /** For retries, whose thread must not use the container's consumer. */
+    /** A stand-in consumer for retries, whose thread must not use the container's consumer. */
     @SuppressWarnings("removal") // Kafka has no other way to create the metadata.
     private static Consumer<?, ?> detached(String group) {
         InvocationHandler answers = (proxy, method, arguments) -> switch (method.getName()) {

@@ -54,7 +54,7 @@ public final class OutboxAutoConfiguration {
                 .build();
     }
 
-    /** After the application's migrations: Flyway refuses a schema that has tables and no history. */
+    /** Installs the SQL after the application's migrations, because Flyway refuses a schema that has tables and no history. */
     @Bean
     @Lazy(false)
     @DependsOnDatabaseInitialization

@@ -115,7 +115,7 @@ record RecordHandlers(
         };
     }
 
-    /** Spring's getters for these are protected. */
+    /** Reads a field by reflection, because Spring's getters are protected. */
     private static Object field(Object owner, String name) {
         return Objects.requireNonNull(new DirectFieldAccessor(owner).getPropertyValue(name), name);
     }

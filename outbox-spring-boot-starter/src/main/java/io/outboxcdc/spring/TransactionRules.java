@@ -75,7 +75,7 @@ final class TransactionRules {
         return "remove propagation " + propagation + ", which leaves the transaction of the claim";
     }
 
-    /** Looks it up as Spring's transaction interceptor does. */
+    /** Looks up the transaction manager as Spring's transaction interceptor does. */
     private @Nullable TransactionManager manager(String qualifier, ListenerMethod method) {
         if (!qualifier.isEmpty()) {
             return qualified(qualifier);

@@ -68,7 +68,7 @@ final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
                         : dataSource);
     }
 
-    /** Boot adds listener beans only to the transaction manager that it creates itself. */
+    /** Adds this listener to every transaction manager. Boot does that only for the one that it creates itself. */
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager) {
@@ -95,7 +95,7 @@ final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
             State state = transaction.isReadOnly() ? State.READ_ONLY : State.WRITABLE;
             for (Object resource :
                     TransactionSynchronizationManager.getResourceMap().values()) {
-                // A known holder belongs to an enclosing transaction on another data source.
+                // A connection that is already tracked belongs to an enclosing transaction on another data source.
                 if (resource instanceof ConnectionHolder holder && STATES.putIfAbsent(holder, state) == null) {
                     TransactionSynchronizationManager.registerSynchronization(new End(holder));
                 }

@@ -13,7 +13,7 @@ public record PipelineNames(String name, TableName outbox, TableName inbox) {
 
     private static final Pattern NAME = Pattern.compile("(?!pg(?:[_-]|$))[a-z][a-z0-9_-]{0,35}");
 
-    /** Names also appear in nested string literals and format strings of the scripts, where these need no escaping. */
+    /** The characters allowed in a name. They need no escaping in the scripts' nested string literals and format strings. */
     private static final Pattern IDENTIFIER = Pattern.compile("(?! )[\\p{L}\\p{N}_ -]+(?<! )");
 
     private static final int MAX_SCHEMA_BYTES = 63;

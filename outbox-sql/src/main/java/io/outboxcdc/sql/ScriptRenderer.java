@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
  */
 final class ScriptRenderer {
 
-    /** Constraints, triggers, columns, variables, temporary objects and files: none of these can collide. */
+    /**
+     * Names that are never replaced, because they cannot collide: constraints, triggers, columns, variables, temporary objects
+     * and files.
+     */
     private static final String FIXED =
             "outbox_(?:aggregate_\\w+|headers_object|payload_not_null|record_size|text_encoding"
                     + "|sealed|event_legal|wake_relays|oid|table|nth|written|script|to_partitions\\w+)"
@@ -19,7 +22,10 @@ final class ScriptRenderer {
     private static final String GLOBAL =
             "outbox_(?:owner|writer|cdc|monitor|relay|guard_publication)|inbox_(?:owner|consumer)";
 
-    /** One pass, so that a name that was just inserted is never replaced again. The first alternative wins. */
+    /**
+     * Matches every standard name, so that one pass replaces them all and no inserted name is replaced again. The first
+     * alternative wins.
+     */
     private static final Pattern NAME = Pattern.compile(String.join(
             "|",
             "(?<qualified>\\bpublic\\.(?:out|in)box\\w*|'outbox upkeep')",
@@ -49,7 +55,10 @@ final class ScriptRenderer {
         return new SqlScript(script.name(), text);
     }
 
-    /** A value that derives from the pipeline's name yields to the installed one. Scripts before 0.4.0 read none. */
+    /**
+     * Sets a default that derives from the pipeline's name. An installed value takes precedence, except in scripts before 0.4.0,
+     * which read none.
+     */
     private static String withName(String text, String setting, String value) {
         String installedOr = "->> '" + setting.substring("outbox.".length()) + "', '";
         return text.contains(installedOr)

@@ -42,7 +42,7 @@ final class ScriptRunner {
         return List.copyOf(notices);
     }
 
-    /** For this transaction only, so that nothing is left in the session. */
+    /** Applies the settings to this transaction only, so that nothing is left in the session. */
     private static void set(Connection connection, String name, String value) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement("SELECT set_config(?, ?, true)")) {
             statement.setString(1, name);

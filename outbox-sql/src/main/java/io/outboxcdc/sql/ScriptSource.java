@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Reads scripts from this jar or from a folder. */
 final class ScriptSource {
 
-    /** Listed, because a nested jar cannot be scanned. A test compares the lists with sql/. */
+    /** The scripts are listed here, because a nested jar cannot be scanned. A test compares the lists with sql/. */
     static final List<String> INSTALLATION = List.of(
             "10_roles.sql",
             "15_event_rules.sql",

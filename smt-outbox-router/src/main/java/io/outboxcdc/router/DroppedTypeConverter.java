@@ -23,7 +23,10 @@ public final class DroppedTypeConverter implements CustomConverter<SchemaBuilder
     /** Called by Debezium. */
     public DroppedTypeConverter() {}
 
-    /** Adds it last: Debezium takes the first converter that claims a column. Task configurations of 0.2.0 already have it. */
+    /**
+     * Adds this converter after the configured ones, because Debezium takes the first that claims a column. Task configurations
+     * of 0.2.0 already have it.
+     */
     static void addTo(Map<String, String> settings) {
         if (settings.put(ALIAS + ".type", DroppedTypeConverter.class.getName()) == null) {
             settings.merge("converters", ALIAS, (own, ours) -> own.isBlank() ? ours : own + "," + ours);

@@ -103,7 +103,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private void installGuard(Map<String, String> config) {
         engine = EngineOffsets.of(context);
         if (engine.isPresent() && !GuardOption.isRequired(config)) {
-            // There is no producer to guard.
+            // The embedded engine has no Kafka producer to guard.
             new HoldOptions(config).rejectInEmbeddedEngine();
             offsetLabels = DeliveryGuard.offsetLabel(false);
             return;
@@ -187,7 +187,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
 
     private List<SourceRecord> readBatch() throws InterruptedException {
         List<SourceRecord> undelivered = readStream();
-        // Heartbeats prove nothing: Debezium sends one at every restart.
+        // Only a row change counts as progress, because Debezium sends a heartbeat at every restart.
         if (undelivered.stream().anyMatch(record -> Envelope.isChange(record.valueSchema()))) {
             errors.progressed();
         }

@@ -24,7 +24,7 @@ import java.util.Set;
 public final class ConnectArgument {
 
     private static final String KEY = "connect.url";
-    /** A Connect cluster responds slowly during a rebalance. */
+    /** The request timeout. It is long, because a Connect cluster responds slowly during a rebalance. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @Spec(Spec.Target.MIXEE)

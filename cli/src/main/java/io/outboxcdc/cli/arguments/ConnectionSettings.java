@@ -41,7 +41,7 @@ final class ConnectionSettings {
                         .map(name -> new Setting(
                                 name, environment.getOrDefault(name, "").strip())))
                 .or(() -> Optional.ofNullable(file.get(key)).map(value -> new Setting(key + " in --config", value)))
-                // As in libpq, these are defaults that any URL overrides.
+                // As in libpq, PGHOST and its related variables are defaults that any URL overrides.
                 .or(() ->
                         endpoint.value(environment).map(value -> new Setting("the PG* environment variables", value)));
     }

@@ -48,7 +48,7 @@ public final class DatabaseArgument {
         }));
     }
 
-    /** For commands that accept the database only as a flag. */
+    /** Parses the URL of a command that accepts the database only as a flag. */
     public static DatabaseAddress address(@Nullable CommandSpec command, String jdbcUrl) {
         return address(command, new Setting("--jdbc-url", jdbcUrl));
     }
@@ -60,7 +60,7 @@ public final class DatabaseArgument {
                 .ifPresent(password -> libpq.put("PGPASSWORD", password));
         try {
             PostgresUrl url = PostgresUrl.parse(setting.value(), libpq);
-            // The driver would take the first host that answers, even a standby.
+            // Ask for the primary, or the driver would take the first host that answers, even a standby.
             return new DatabaseAddress(
                     url.servers().size() > 1 ? url.withDefault("targetServerType", "preferPrimary") : url);
         } catch (IllegalArgumentException e) {

@@ -2,7 +2,7 @@ package io.outboxcdc.cli.arguments;
 
 import picocli.CommandLine.Option;
 
-/** For the commands that can start from a checkpoint of the audit. */
+/** The {@code --full} option of the commands that can start from an audit checkpoint. */
 public final class FullOption {
 
     @Option(names = "--full", description = "Ignore the audit's checkpoints, and compare the earlier events too.")

@@ -58,7 +58,8 @@ public final class KafkaArguments {
         Setting servers = servers(bootstrapServers == null ? client.getProperty(SERVERS) : bootstrapServers)
                 .orElseThrow(
                         () -> ConnectionSettings.missing(command, Endpoint.KAFKA_BOOTSTRAP_SERVERS, PREFIX + SERVERS));
-        // Kafka's client quotes an invalid address in its error.
+        // Validate the addresses here, because they could contain a secret. Kafka's client quotes an invalid address in
+        // its error.
         if (servers.value().contains("@") || PostgresUrl.hasPassword(servers.value())) {
             throw UsageError.of(
                     command,
@@ -81,7 +82,7 @@ public final class KafkaArguments {
     private Properties clientFile() {
         Properties client = new Properties();
         try {
-            // Read once, because it may be a pipe.
+            // The file is read only once, because it may be a pipe.
             if (kafkaConfigText == null) {
                 kafkaConfigText = kafkaConfig == null ? "" : TextFile.read(kafkaConfig);
             }

@@ -50,12 +50,12 @@ public final class PipelineArguments {
                     "Read that configuration from a JSON, Strimzi YAML or properties file instead. Without either, the shipped configuration applies.")
     private @Nullable Path file;
 
-    /** Empty when no configuration was given. */
+    /** Reads the pipeline; empty if no configuration was given. */
     public Optional<Pipeline> read() {
         return readForAnyDatabase().map(PostgresOnly::require);
     }
 
-    /** Also accepts a MySQL or MariaDB connector. */
+    /** Reads the pipeline, and also accepts a MySQL or MariaDB connector. */
     public Optional<Pipeline> readForAnyDatabase() {
         if (file != null) {
             return Optional.of(routing(settings(file), file.toString()));
@@ -97,7 +97,10 @@ public final class PipelineArguments {
         return connectorName().equals(Optional.of(DEFAULT_CONNECTOR));
     }
 
-    /** What the offsets of the connector and its shards report; empty if Connect is not given or does not answer. */
+    /**
+     * The failovers and restores that the offsets of the connector and its shards record; empty if Connect is not given or does
+     * not answer.
+     */
     public List<Divergence> divergences() {
         if (file != null || !connect.isGiven()) {
             return List.of();

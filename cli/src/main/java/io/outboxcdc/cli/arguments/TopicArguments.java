@@ -32,7 +32,7 @@ public final class TopicArguments {
             description = "Dead-letter topic (default: the connector's, or " + EventTopics.SHIPPED_DEAD_LETTERS + ").")
     private @Nullable String deadLetterTopic;
 
-    /** Each option overrides the connector's configuration. */
+    /** The pipeline's topics. Each option overrides the connector's configuration. */
     public EventTopics topics(Optional<Pipeline> connector) {
         EventTopics configured = connector
                 .filter(pipeline -> topics == null || deadLetterTopic == null)

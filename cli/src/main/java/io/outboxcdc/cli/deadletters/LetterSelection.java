@@ -36,7 +36,7 @@ final class LetterSelection {
     @Parameters(paramLabel = "ID", description = "Event ids, or positions as PARTITION@OFFSET.")
     private List<String> arguments = new ArrayList<>();
 
-    /** UUIDs match in either case. */
+    /** Normalizes an id, so that UUIDs match in either letter case. */
     static String normalized(String id) {
         return EventId.parse(id).map(UUID::toString).orElse(id);
     }

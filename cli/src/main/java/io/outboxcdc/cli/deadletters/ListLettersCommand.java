@@ -58,7 +58,8 @@ final class ListLettersCommand extends LetterCommand {
         Map<String, Long> reasons = new TreeMap<>();
         AtomicLong matched = new AtomicLong();
         DeadLetterReader reader = new DeadLetterReader(source.kafka());
-        // The letter of a logical message belongs to the first outbox, which need not exist.
+        // The dead letter of a logical message is assigned to the first outbox, so use the default table if the
+        // pipeline has none.
         List<TableId> outboxes = source.tables().isEmpty() ? List.of(OutboxTables.DEFAULT_TABLE) : source.tableIds();
         AtomicLong read = new AtomicLong();
         reader.scan(source.connection(), outboxes, source.topics().deadLetters(), includeResolved, batch -> {

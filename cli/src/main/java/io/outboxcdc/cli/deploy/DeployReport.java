@@ -26,7 +26,8 @@ record DeployReport(PrintWriter out, ConnectArgument connect, boolean singleFile
                                     + (found.failedTasks().isEmpty() ? "" : ", and its task has FAILED"))
                             .orElse("is new"));
         }
-        // Every setting of a new connector is a change, and the list would bury a refusal or the other connectors.
+        // Every setting of a new connector is a change, so list them only if that buries neither a refusal nor other
+        // connectors.
         if (plan.existing().isPresent() || (singleFile && !refused)) {
             plan.changes().forEach(change -> out.println("  " + change));
         }

@@ -187,7 +187,7 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
-    /** Keeps the case with or without double quotes, because a shell removes them. */
+    /** Parses a name without folding its case, even if it is unquoted, because a shell removes double quotes. */
     private static TableName exactName(String text, String defaultSchema) {
         int dot = text.indexOf('.');
         return new TableName(

@@ -54,8 +54,8 @@ record KubernetesFiles(PipelineFiles pipeline, Addresses addresses, Path home, P
             String text = withAddresses(
                     withNames(Files.readString(home.resolve(template)).replace("\r\n", "\n")));
             if (pipeline.atLeastOnce()) {
-                // A worker that has it enabled runs every source connector exactly-once.
-                // The isolation level keeps a former exactly-once cluster from resuming at an aborted offset.
+                // A worker with exactly-once enabled runs every source connector exactly-once. The isolation level
+                // keeps a former exactly-once cluster from resuming at an aborted offset.
                 text = text.replace(
                         "exactly.once.source.support: enabled",
                         "exactly.once.source.support: disabled\n    isolation.level: read_committed");
@@ -72,8 +72,8 @@ record KubernetesFiles(PipelineFiles pipeline, Addresses addresses, Path home, P
                 connectors.append(connector(ConnectorFile.parse(file.getValue())));
             }
         }
-        // In a subfolder, which "kubectl apply -f kubernetes/" skips: connectors are checked on the running workers
-        // first.
+        // Connectors go into a subfolder, which "kubectl apply -f kubernetes/" skips, so that they can first be checked
+        // on the running workers.
         manifests.put("kubernetes/connectors/connector.yml", connectors.toString());
         return manifests;
     }

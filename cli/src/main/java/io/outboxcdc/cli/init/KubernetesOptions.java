@@ -46,7 +46,10 @@ final class KubernetesOptions {
         return new KubernetesFiles(pipeline, addresses(command), home, PluginArchive.in(home));
     }
 
-    /** The accepted values need no escaping in quoted YAML, a URL or a shell. Errors quote none, since one could hold a password. */
+    /**
+     * Validates the addresses. The accepted values need no escaping in quoted YAML, a URL or a shell. Errors quote none, since
+     * one could hold a password.
+     */
     private KubernetesFiles.Addresses addresses(CommandSpec command) {
         String prefix = registry.replaceAll("^https?://|/+$", "");
         require(

@@ -50,7 +50,7 @@ public final class MaintainCommand implements Callable<Integer> {
 
     private static final String LETTERS_UNREAD = "cannot read the dead letters, so rows that may have one are kept. ";
 
-    /** The relay's outbox has no maintenance functions. */
+    /** The SQLSTATEs for missing maintenance objects, which is normal for the relay's outbox. */
     private static final Set<String> NOT_THERE = Set.of(UNDEFINED_FUNCTION, UNDEFINED_TABLE);
 
     @Mixin
@@ -100,7 +100,7 @@ public final class MaintainCommand implements Callable<Integer> {
         }
     }
 
-    /** A table that fails does not keep the others from getting their partitions. */
+    /** Maintains each table. A table that fails does not keep the others from getting their partitions. */
     private int maintain(
             Connection connection, List<TableId> outboxes, Optional<Pipeline> connector, boolean readsLetters)
             throws InterruptedException {
@@ -134,7 +134,10 @@ public final class MaintainCommand implements Callable<Integer> {
         command.commandLine().getErr().println("warning: " + message);
     }
 
-    /** An outage must not stop maintenance, because writers need its partitions. */
+    /**
+     * Protects the rows of dead letters from retention. A Kafka outage must not stop maintenance, because writers need new
+     * partitions.
+     */
     private void readLetters(Connection connection, TableId outbox, Optional<Pipeline> connector) throws SQLException {
         Properties client = kafka.client();
         try {

@@ -34,7 +34,10 @@ record MaintainedTables(Connection connection, PipelineArguments arguments, Cons
         return installed;
     }
 
-    /** Writers need partitions while Connect is down, so the publication that {@code init} names after the connector stands in. */
+    /**
+     * Finds the tables through the publication that {@code init} names after the connector, because writers need new partitions
+     * even while Connect is down.
+     */
     List<TableId> withoutConnect(String failure) throws SQLException {
         List<String> slot = arguments.connectorName().flatMap(StatusRequest::usualSlot).stream()
                 .toList();

@@ -53,7 +53,7 @@ final class SelectionArguments {
         }
     }
 
-    /** The same for each run with the same arguments, including relative times. */
+    /** Identifies the selection. It is the same for each run with the same arguments, including relative times. */
     String fingerprint() {
         List<List<String>> arguments = List.of(
                 ids,

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** What a replay or redrive says about its effects beforehand, and about delivery afterwards. */
 public record DeliveryReport(CommandOutput output) {
-    /** The topics are empty if their cleanup policy is unknown. */
+    /** Warns about compacted topics. {@code topics} is an empty optional if the cleanup policy is unknown. */
     public void compaction(Optional<List<String>> topics) {
         topics.ifPresent(names -> output.put("compacted_topics", names));
         if (!topics.equals(Optional.of(List.<String>of()))) {

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** The connector that reads a slot. */
 final class ConnectorArgument {
-    /** Each has an HTTP client with its own threads. */
+    /** Caches the connectors, because each has an HTTP client with its own threads. */
     private final Map<String, SlotConnector> connectors = new HashMap<>();
 
     @Mixin

@@ -75,7 +75,7 @@ final class SlotArguments {
         RecoveryKafka of(OutboxTables tables);
     }
 
-    /** For an operation without a replay. */
+    /** Runs an operation that has no replay. */
     int run(Function<SlotContext, SlotOperation> request) throws InterruptedException {
         return run(request, Optional.empty(), Duration.ZERO);
     }

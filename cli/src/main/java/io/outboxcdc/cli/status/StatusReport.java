@@ -95,7 +95,7 @@ final class StatusReport {
                 verdict.name().toLowerCase(Locale.ROOT), sample.server().value().isEmpty() ? 1 : exitCode);
     }
 
-    /** A missing slot that nothing refers to is more likely a wrong name than a lost slot. */
+    /** Suggests the database's other slots. A missing slot that nothing refers to is more likely a wrong name than a lost slot. */
     private static String selectionHint(Observation sample) {
         String slot = sample.expected().slot();
         return sample.server()

@@ -71,7 +71,7 @@ final class EventPrinter {
         }
     }
 
-    /** Also unknown when clock skew exceeds it. */
+    /** The delivery latency; empty for a record from before the start, or if clock skew makes it negative. */
     private OptionalLong latency(ArrivedEvent event) {
         long millis = Duration.between(event.recordTime(), Instant.now()).toMillis();
         return millis < 0 || (history && event.recordTime().isBefore(begin))

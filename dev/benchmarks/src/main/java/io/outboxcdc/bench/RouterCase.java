@@ -6,7 +6,7 @@ import java.util.Map;
  * One way to use the routers. Each case gives both the same records; options differ only where the routers have different
  * names for the same work.
  */
-@SuppressWarnings("ImmutableEnumChecker") // Fields are immutable; the annotation to say so would be a dependency.
+@SuppressWarnings("ImmutableEnumChecker") // the fields are immutable; @Immutable would need a dependency
 public enum RouterCase {
     DEFAULT_OPTIONS(
             "default-options",

@@ -59,7 +59,7 @@ public final class DelayingProxy implements AutoCloseable {
         }
     }
 
-    /** The same login through this proxy, for a server on the loopback address. */
+    /** The address that reaches a server on the loopback interface through this proxy, with the same login. */
     public PostgresAddress forward(PostgresAddress local) {
         return new PostgresAddress(
                 local.host(), forward(local.port()), local.database(), local.user(), local.password());

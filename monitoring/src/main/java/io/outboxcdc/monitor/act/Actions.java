@@ -36,7 +36,7 @@ public final class Actions {
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.actions");
     private static final Duration BETWEEN_HEARTBEATS = Duration.ofSeconds(30);
 
-    /** A restart would fail, or make a loss permanent. */
+    /** The slot states in which a restart would fail, or make a loss permanent. */
     private static final Set<SlotState> KEEP_STOPPED = EnumSet.of(
             SlotState.MISSING,
             SlotState.LOST,
@@ -44,11 +44,11 @@ public final class Actions {
             SlotState.OFFSET_GAP,
             SlotState.PUBLICATION_BROKEN);
 
-    /** The connector is connected, and may only lack something to confirm. */
+    /** The slot states in which the connector is connected, and may only lack something to confirm. */
     private static final Set<SlotState> IDLE =
             EnumSet.of(SlotState.OK, SlotState.CATCHING_UP, SlotState.STALLED_DOWNSTREAM);
 
-    /** A restart may help a task that reports RUNNING. */
+    /** The slot states in which a restart may help a task that reports RUNNING. */
     private static final Set<SlotState> STUCK = EnumSet.of(SlotState.INACTIVE, SlotState.STALLED_DOWNSTREAM);
 
     private final Configuration.Actions settings;
@@ -177,7 +177,7 @@ public final class Actions {
                 && slot.observation().connectReadsKafka();
     }
 
-    /** Without the end of the WAL, the offset cannot be checked. */
+    /** Whether the database reported its state and the end of its WAL, without which the offset cannot be checked. */
     private static boolean databaseAnswers(SlotStatus slot) {
         return slot.observation().server().value().isPresent()
                 && slot.observation().headAfterOffset().isPresent();
@@ -227,7 +227,8 @@ public final class Actions {
     }
 
     private void heartbeat(Instant now, SlotStatus status) {
-        // Unsent WAL is no criterion: a connector that is seeking its offset needs a message to find it.
+        // A slot with unsent WAL can need a heartbeat too: a connector that is searching for its offset needs a new
+        // message to finish.
         boolean idle = status.observation().slot().map(SlotFacts::active).orElse(false)
                 && IDLE.contains(status.finding().state());
         String key = status.expected().key();

@@ -12,7 +12,10 @@ import java.util.Optional;
 /** Pending replays that are not recorded in their databases yet. They are kept after the evidence is gone. Not thread-safe. */
 final class PendingReplayQueue {
 
-    /** A lock is released soon, but a missing privilege would fill the log. */
+    /**
+     * How often a failed write is retried without a delay. A lock is released soon, but retrying a missing privilege in every
+     * sample would fill the log.
+     */
     private static final int IMMEDIATE_ATTEMPTS = 10;
 
     private static final Duration PAUSE = Duration.ofSeconds(30);

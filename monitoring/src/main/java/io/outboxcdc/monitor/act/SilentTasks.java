@@ -21,7 +21,7 @@ final class SilentTasks {
 
     private final Map<String, Instant> silentSince = new HashMap<>();
 
-    /** Call this for every sample, because a sample that explains the inactive slot resets the timer. */
+    /** Whether the task seems dead. Call this for every sample, because a sample that explains the inactive slot resets the timer. */
     boolean seemsDead(Instant now, SlotStatus slot, ConnectorFacts connector) {
         String key = slot.expected().key();
         if (slot.finding().state() != SlotState.INACTIVE
@@ -34,7 +34,10 @@ final class SilentTasks {
         return Duration.between(since, now).compareTo(MAX_SILENCE) >= 0;
     }
 
-    /** A task that has never streamed may be taking a snapshot, and a standby's copy of a slot is never active. */
+    /**
+     * Whether the task should be reading the slot. A task that has never streamed may be taking a snapshot, and a standby's copy
+     * of a slot is never active.
+     */
     private static boolean couldRead(Observation sample) {
         return sample.memory().lastActive().isPresent() && sample.connectReadsKafka() && sample.isExpectedPrimary();
     }

@@ -59,7 +59,7 @@ public final class AlertEngine {
             return new Alert(rule, labels, text, reason.told(), holding, resolved);
         }
 
-        /** A clock that moved back must not delay the resolution. */
+        /** When the condition cleared. A clock that moved back must not delay the resolution. */
         private Instant goneSince(Instant now) {
             return gone.filter(time -> !time.isAfter(now)).orElse(now);
         }
@@ -159,7 +159,7 @@ public final class AlertEngine {
         return alerts;
     }
 
-    /** Once the condition has cleared, the earlier remedy would be misleading. */
+    /** The alert's text. Once the condition has cleared, it omits the earlier remedy, which would mislead. */
     private static String detail(Track track, Details details) {
         return track.gone()
                 .map(since -> "The condition has been clear since " + since.truncatedTo(ChronoUnit.SECONDS) + ".\n"

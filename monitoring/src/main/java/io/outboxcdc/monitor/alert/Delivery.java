@@ -149,7 +149,10 @@ public final class Delivery {
                 .map(group -> new Message(group.getKey(), group.getValue()));
     }
 
-    /** Also true after the clock moved back, because Alertmanager resolves alerts that are not refreshed. */
+    /**
+     * Whether a group's alerts must be resent. This is also true after the clock moved back, because Alertmanager resolves alerts
+     * that are not refreshed.
+     */
     private boolean isToRepeat(Instant now, String group) {
         return receiver.wantsRepeats()
                 && Duration.between(toldAt.getOrDefault(group, Instant.EPOCH), now)

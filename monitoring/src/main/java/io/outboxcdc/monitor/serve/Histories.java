@@ -35,7 +35,7 @@ public final class Histories {
         return thinned(trends.getOrDefault(name, List.of()), range);
     }
 
-    /** Held and unconfirmed bytes over the same times. */
+    /** A slot's retained and unconfirmed WAL, sampled at the same times. */
     public record Line(List<Point> retained, List<Point> unconfirmed) {}
 
     /** Wraps the current histories, by slot key. This runs for each sample, so downsampling waits until a chart is requested. */

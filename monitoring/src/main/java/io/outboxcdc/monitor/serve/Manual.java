@@ -56,7 +56,10 @@ public final class Manual {
         }
     }
 
-    /** A refresh keeps status 200 for clients that do not follow redirects, and discards the stale fragment. */
+    /**
+     * Redirects with an HTML refresh, which keeps status 200 for clients that do not follow redirects, and discards the outdated
+     * fragment.
+     */
     private static String redirect(String target) {
         return """
                 <!doctype html>

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is shown: the last sample and what followed from it. Immutable.
+ * The data that the pages show: the last sample and what was derived from it. Immutable.
  *
  * @param histories for the charts
  * @param parkedInboxes the inboxes that have parked messages, by database

@@ -96,7 +96,7 @@ public final class UpkeepSchedule implements AutoCloseable {
         }
     }
 
-    /** An outbox that fails must not keep the others from getting their partitions. */
+    /** Maintains each outbox. An outbox that fails must not keep the others from getting their partitions. */
     private void outboxes(UpkeepTarget target) throws SQLException, InterruptedException {
         SQLException failure = null;
         for (TableName table : target.outboxes()) {

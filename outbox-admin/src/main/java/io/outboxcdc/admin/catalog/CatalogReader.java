@@ -19,7 +19,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
-/** Reads a pipeline's objects from PostgreSQL 14 to 18. Any role may; nothing is written or locked. */
+/** Reads a pipeline's objects from PostgreSQL 14 to 18. It needs no privileges, and writes and locks nothing. */
 public final class CatalogReader {
 
     private final Queries queries;

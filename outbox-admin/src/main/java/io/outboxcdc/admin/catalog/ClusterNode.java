@@ -29,7 +29,7 @@ public record ClusterNode(
         List<String> unprotected,
         Optional<ReplicationSlot> slot) {
 
-    /** Only logical WAL senders have a database. */
+    /** Reads the server's replication state. Only logical WAL senders have a database. */
     private static final String SQL = """
             WITH standby AS (
                 SELECT r.application_name AS name, s.catalog_xmin

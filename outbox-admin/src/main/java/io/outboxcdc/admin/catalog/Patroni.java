@@ -36,7 +36,10 @@ public record Patroni(String version, JsonNode config) {
                 && declared.path("plugin").asText().equals(slot.plugin());
     }
 
-    /** Patroni drops an inactive slot that it does not know, or that differs from its declaration. */
+    /**
+     * Whether Patroni would drop the slot. Patroni drops an inactive slot that it does not know, or that differs from its
+     * declaration.
+     */
     public boolean drops(String name, ReplicationSlot slot) {
         if (!permanent(name).isMissingNode()) {
             return !copies(name, slot);
@@ -52,7 +55,7 @@ public record Patroni(String version, JsonNode config) {
                 return false;
             }
         }
-        // From 4.1 it leaves failover slots alone.
+        // From version 4.1, Patroni leaves failover slots alone.
         return !slot.failover() || version.matches("([0-3]|4\\.0)(\\..*)?");
     }
 

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reviews the sign that a publication is younger than its slot: the slot's {@code catalog_xmin} precedes it. A new slot inherits
- * that value from the server's oldest slot, so the sign alone is proof only for a server's single slot.
+ * Checks whether a publication is newer than its slot. The indication is that the slot's {@code catalog_xmin} precedes the
+ * publication. A new slot inherits that value from the server's oldest slot, so this is conclusive only if the server has a
+ * single slot.
  */
 final class PublicationAge {
 

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads a pipeline's shards from the catalogs. Any role may. */
+/** Reads a pipeline's shards from the catalogs. It needs no privileges. */
 public record ShardReader(Connection connection) {
 
     private static final String PUBLICATIONS = """
@@ -38,7 +38,10 @@ public record ShardReader(Connection connection) {
             WHERE pubname = ANY (?) ORDER BY length(pubname), pubname
             """;
 
-    /** A slot can be advanced without delivering, so its position counts only while a connector streams it, or has already followed it. */
+    /**
+     * Whether a former slot has delivered its last events. A slot can be advanced without delivering, so its position counts only
+     * while a connector streams it, or once all new shards have advanced past the cutover.
+     */
     private static final String DELIVERED = """
             SELECT (j ->> 'owes_events')::boolean IS NOT TRUE AND (
                 (j ->> 'delivered_at')::timestamptz > registered_at AND (j ->> 'delivered_lsn')::pg_lsn >= closed_at
@@ -134,7 +137,10 @@ public record ShardReader(Connection connection) {
                 usable.flatMap(ReplicationSlot::activePid).isPresent());
     }
 
-    /** The rule by which the tasks of the new shards start. Without access to the registry, the slot's position decides. */
+    /**
+     * Whether a former slot is drained, by the rule that the new shards' tasks apply. Without access to the slot registry, the
+     * slot's position decides.
+     */
     private boolean isDrained(Shard shard, Optional<ReplicationSlot> slot, String closedAt, Set<TableId> tables)
             throws SQLException {
         boolean confirmed = slot.flatMap(ReplicationSlot::confirmed)

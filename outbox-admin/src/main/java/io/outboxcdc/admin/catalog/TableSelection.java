@@ -25,7 +25,7 @@ record TableSelection(Pipeline pipeline, List<TableId> expected) {
         return candidates.stream().filter(table -> isOutbox(table, candidates)).toList();
     }
 
-    /** An expected table is only a default, so it is not missed when the connector has others. */
+    /** The named tables that do not exist. A table that is only expected by default is not reported if the connector has others. */
     List<TableId> missing(List<CatalogTable> found) {
         return named().filter(id -> found.isEmpty() || pipeline.namedTables().contains(id))
                 .filter(id -> found.stream().noneMatch(table -> hasName(table, id)))

@@ -76,7 +76,7 @@ record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findin
         }
     }
 
-    /** Debezium fails on these values before the router can turn the row into a dead letter. */
+    /** Warns of column types with values on which Debezium fails before the router can turn the row into a dead letter. */
     private void decodable(Column column) {
         String found = "column " + column.name() + " of " + out.object() + " is " + column.type();
         String fix = "Reject such values with a CHECK constraint, or leave the column out of the publication.";
@@ -132,7 +132,10 @@ record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findin
         ConverterChecks.column(pipeline, part, column.type(), out);
     }
 
-    /** Debezium delivers most types as strings, except arrays, booleans, dates, geometry, numbers, intervals and bits. */
+    /**
+     * Whether the column arrives as a string. Debezium delivers most types as strings, except arrays, booleans, dates, geometry,
+     * numbers, intervals and bits.
+     */
     private static boolean isText(Column column) {
         return "ABDGNTV".indexOf(column.category()) < 0 && !column.type().equals("bytea");
     }
@@ -145,7 +148,7 @@ record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findin
         }
     }
 
-    /** Only a warning where an earlier transform or a custom converter may reshape the row. */
+    /** Reports a column problem. It is only a warning if an earlier transform or a custom converter may reshape the row. */
     private void report(String code, String problem, String fix) {
         ConnectorSettings settings = pipeline.settings();
         boolean first = settings.list("transforms").indexOf(router.alias())

@@ -44,7 +44,10 @@ final class ConnectorChecks {
         }
     }
 
-    /** Another database or slot alone can be a failover. Together with other tables or topics it is another service. */
+    /**
+     * Checks that the deployed connector of this name is the same pipeline. A different database or slot may only mean a
+     * failover, but with different tables or topics too, it is another service.
+     */
     private static void identity(Pipeline pipeline, Pipeline deployed, Findings out) {
         if (!deployed.readsBinlog()
                 && pipeline.database().equals(deployed.database())
@@ -82,7 +85,10 @@ final class ConnectorChecks {
         }
     }
 
-    /** A second connector on a slot reports RUNNING and waits forever, or takes over when the first stops. */
+    /**
+     * Checks for conflicts with another connector. A second connector on a slot reports RUNNING and waits forever, or takes over
+     * when the first stops.
+     */
     private static void neighbour(Pipeline pipeline, Connector other, Findings out) {
         boolean postgres =
                 other.pipeline().settings().plugin("connector.class").matches("(Outbox|Postgres)(Connector)?");

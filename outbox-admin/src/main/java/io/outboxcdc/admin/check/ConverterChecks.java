@@ -40,7 +40,7 @@ final class ConverterChecks {
             boolean header = part.equals("header");
             if (quotes(pipeline, part)) {
                 String fix = header ? "Use org.apache.kafka.connect.storage.StringConverter." : OURS;
-                // Consumers of a deployed connector already expect the quotes.
+                // This is only a warning for a deployed connector, whose consumers already expect the quotes.
                 boolean established = facts.isDeployedWith(deployed -> quotes(deployed, part));
                 out.errorIf(!established, key, "JsonConverter writes quotes around each " + part, fix);
             } else if (converter == ConverterKind.WORKER_DEFAULT && !header) {
@@ -86,7 +86,7 @@ final class ConverterChecks {
         return name(pipeline, "value").equals("CloudEventsConverter");
     }
 
-    /** Debezium's two converters pass other data to a delegate, except in headers. */
+    /** Whether the converter accepts only bytes. Debezium's two converters pass other data to a delegate, except in headers. */
     private static boolean takesOnlyBytes(Pipeline pipeline, String part) {
         String key = part + ".converter";
         boolean delegates = !part.equals("header")

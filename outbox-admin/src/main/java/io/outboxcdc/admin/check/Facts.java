@@ -26,13 +26,13 @@ public record Facts(String name, List<Connector> connectors, Optional<Catalog> d
             Optional<Boolean> deliveryGuard,
             Set<String> safeguardsOff) {
 
-        /** One whose offset lists no safeguard as off. */
+        /** A connector whose offset lists no safeguard as off. */
         public Connector(
                 String name, String state, String version, Pipeline pipeline, Optional<Boolean> deliveryGuard) {
             this(name, state, version, pipeline, deliveryGuard, Set.of());
         }
 
-        /** One whose offset does not say whether its task has a delivery guard. */
+        /** A connector whose offset does not say whether its task has a delivery guard. */
         public Connector(String name, String state, String version, Pipeline pipeline) {
             this(name, state, version, pipeline, Optional.empty());
         }

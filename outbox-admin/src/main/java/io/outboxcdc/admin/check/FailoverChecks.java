@@ -75,7 +75,10 @@ public final class FailoverChecks {
         }
     }
 
-    /** An extension or a job may advance the copy, which shows only in its position. */
+    /**
+     * Reports a standby's slot that PostgreSQL does not synchronize. An extension or a job may advance it instead, which only its
+     * position shows.
+     */
     private void unsynchronized(ReplicationSlot copy, Findings on) {
         boolean stale = copy.confirmed()
                 .flatMap(position -> slot.restart().filter(needed -> position.compareTo(needed) < 0))

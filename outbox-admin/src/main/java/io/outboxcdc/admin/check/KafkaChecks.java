@@ -43,12 +43,16 @@ final class KafkaChecks {
         }
     }
 
-    /** Reported for every connector: a worker with exactly-once enabled runs every connector in transactions. */
+    /**
+     * Checks for transaction defects. They are reported for every connector, because a worker with exactly-once enabled runs all
+     * of them in transactions.
+     */
     private static void transactions(Pipeline pipeline, KafkaCluster kafka, Optional<Boolean> guarded, Findings out) {
         String atLeastOnce = "workers with exactly.once.source.support=disabled and the at-least-once configuration.";
         // The guard avoids the race by flushing the producer before each commit.
         if (kafka.transactionVersion() >= 2 && !guarded.orElse(false)) {
-            // Unknown is normal before the first offset, and a task that requires the guard does not run without it.
+            // An unknown guard state is normally no risk: there is none before the first offset, and a task that
+            // requires the guard does not run without it.
             boolean atRisk = guarded.isPresent()
                     || pipeline.settings()
                             .text("delivery.guard.required")

@@ -10,7 +10,10 @@ final class ProducerBufferCheck {
     private static final long DEFAULT_BATCH_BYTES = 16_384;
     private static final long DEFAULT_BUFFER_BYTES = 32 << 20;
 
-    /** A task that groups its records by partition pays only one round trip each time it fills the buffer. */
+    /**
+     * How often one poll may fill the producer's buffer before that is reported. A task that groups its records by partition pays
+     * only one round trip each time it fills the buffer.
+     */
     private static final int TOLERATED_REFILLS = 10;
 
     private ProducerBufferCheck() {}

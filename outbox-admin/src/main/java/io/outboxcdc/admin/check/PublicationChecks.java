@@ -78,7 +78,8 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
         }
         table.rowFilter().filter(filter -> !sharded).ifPresent(filter -> {
             String problem = label() + " publishes only some rows of " + table.id() + ": WHERE " + filter;
-            // A polling table's "published_at IS NULL" passes every insert that leaves the column alone.
+            // A filter such as "published_at IS NULL" passes every insert that does not set the column, so it is only a
+            // warning.
             boolean passesInserts = table.columns().stream()
                     .anyMatch(column -> !column.hasDefault()
                             && column.category() == 'D'
@@ -105,7 +106,7 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
         }
     }
 
-    /** Applications that come from polling still update and delete their rows. */
+    /** Checks the publication of updates and deletes, which applications that migrated from polling still make. */
     private void updates(CatalogTable table, Publication publication, Findings out) {
         boolean updates = publication.operations().contains("update");
         if (!table.hasReplicaIdentity() && (updates || publication.operations().contains("delete"))) {
@@ -127,7 +128,10 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
         }
     }
 
-    /** Rows carry the root's name only if the root itself is published and publish_via_partition_root is on. */
+    /**
+     * Checks the name under which a partitioned table is published. Rows carry the root's name only if the root itself is
+     * published and publish_via_partition_root is on.
+     */
     private void partitions(CatalogTable table, Publication publication, Findings out) {
         if (publication.viaRoot() && table.root().published()) {
             if (!pipeline.isOutbox(table.id())) {

@@ -7,7 +7,10 @@ import java.util.Set;
 
 /** Reports the safeguards that the task's latest offset lists as off. */
 final class SafeguardChecks {
-    /** Only an unsupported runtime turns these off. The others can be a choice of settings or privileges, and raise no alert. */
+    /**
+     * The safeguards that only an unsupported runtime turns off. The others can be off by a choice of settings or privileges, and
+     * raise no alert.
+     */
     private static final Set<Safeguard> OF_RUNTIME = Set.of(Safeguard.OUTPUT_GUARD, Safeguard.OUTAGE_WAIT);
 
     private SafeguardChecks() {}

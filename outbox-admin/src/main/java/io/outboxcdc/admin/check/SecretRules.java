@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 /** Recognizes secret settings, and whether their values are in plain text. */
 public final class SecretRules {
 
-    /** Excludes settings that only name a secret's source, such as {@code basic.auth.credentials.source}. */
+    /**
+     * Matches the names of secret settings, except those that only name a secret's source, such as
+     * {@code basic.auth.credentials.source}.
+     */
     private static final Pattern NAME = Pattern.compile(
             "(?!.*\\.(source|url|uri|class)$).*(password|secret|jaas|user\\.info|token|credential|keystore\\.key|api\\.?key).*");
 

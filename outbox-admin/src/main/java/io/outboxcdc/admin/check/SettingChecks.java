@@ -177,7 +177,7 @@ record SettingChecks(Pipeline pipeline, Findings out) {
         }
     }
 
-    /** Connect's producers are idempotent only on request or with exactly-once. */
+    /** Checks that retries keep the order. Connect's producers are idempotent only on request or with exactly-once. */
     private void ordering(ConnectorSettings settings) {
         String key = "producer.override.max.in.flight.requests.per.connection";
         String idempotence = "producer.override.enable.idempotence";

@@ -61,7 +61,10 @@ record ShardChecks(Pipeline pipeline, Facts facts, Shard own, Findings out) {
         }
     }
 
-    /** Only the database can tell whether the former slots are drained. */
+    /**
+     * Reports a possibly unfinished cutover if the database was not read, because only it shows whether the former slots are
+     * drained.
+     */
     private void uncheckedStart() {
         for (Facts.Connector other : facts.connectors()) {
             Shard shard = Shard.of(other.pipeline().slot().orElse(""));

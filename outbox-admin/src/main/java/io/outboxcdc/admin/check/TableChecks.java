@@ -48,7 +48,10 @@ final class TableChecks {
         }
     }
 
-    /** Our scripts grant access through their own roles. On any other table, direct grants are normal. */
+    /**
+     * Reports direct grants on an outbox that our scripts installed, since those grant access through their own roles. On any
+     * other table, direct grants are normal.
+     */
     private static void grantees(Pipeline pipeline, CatalogTable table, Findings out) {
         List<String> others = table.grantees().stream()
                 .filter(OUR_ROLE.negate())

@@ -33,7 +33,7 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
         names.addAll(pipeline.allowedTopics());
         names.addAll(pipeline.deadLetterTopics());
         pipeline.heartbeatTopic().ifPresent(names::add);
-        // Stands for the topic of any aggregate type that has not occurred yet.
+        // Also check the topics of aggregate types that have not occurred yet.
         names.addAll(pipeline.chain().usualEventTopics());
         names.removeIf(name -> !pipeline.writes(name) && !name.contains("*"));
         boolean creates = kafka.brokerSettings().flag("auto.create.topics.enable", true)
@@ -102,7 +102,10 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
         }
     }
 
-    /** A new topic inherits the broker's period, which has three units. The smallest one that is set applies. */
+    /**
+     * Whether the topic's records expire. A new topic inherits the broker's retention, which can be set in three units; the
+     * smallest one that is set applies.
+     */
     private boolean expires() {
         long period = Stream.of("ms", "minutes", "hours")
                 .flatMap(unit -> topic.settings().number("retention." + unit).stream())
@@ -156,7 +159,10 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
         }
     }
 
-    /** Only a timestamp column makes records old; without one they carry the time at which the connector read them. */
+    /**
+     * Checks the topic's timestamp limits. Only a timestamp column makes records old; without one they carry the time at which
+     * the connector read them.
+     */
     private void timestamps(boolean fromColumn) {
         if (topic.settings().keyword("message.timestamp.type", "").equals("logappendtime")) {
             return;

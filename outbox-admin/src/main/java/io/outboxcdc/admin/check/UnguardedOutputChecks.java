@@ -68,7 +68,7 @@ final class UnguardedOutputChecks {
         }
     }
 
-    /** Empty if the predicate cannot be evaluated. */
+    /** Whether the transform applies to dead letters; empty if its predicate cannot be evaluated. */
     private static Optional<Boolean> appliesToLetters(Pipeline pipeline, ConnectorSettings transform, String topic) {
         if (transform.text("predicate").isEmpty()) {
             return Optional.of(true);
@@ -100,7 +100,7 @@ final class UnguardedOutputChecks {
                         .anyMatch(router -> router.deadLetterTopic().isPresent());
     }
 
-    /** A connector that already runs like this must stay deployable. */
+    /** Whether the setting is not deployed yet. A connector that already runs with it must stay deployable. */
     private static boolean isNew(Pipeline pipeline, Facts facts, String key) {
         return !facts.isDeployedWith(deployed -> isUnguarded(deployed) && !deployed.differsFrom(pipeline, key));
     }

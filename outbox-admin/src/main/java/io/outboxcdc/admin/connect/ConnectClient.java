@@ -18,7 +18,10 @@ import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 
 /** The Kafka Connect REST API. Methods throw {@link ConnectRestException} if the worker is unreachable or refuses. Thread-safe. */
 public final class ConnectClient {
-    /** For changes: a worker gives up after 90 s, and a client that leaves earlier does not learn the outcome. */
+    /**
+     * The timeout for requests that change something. A worker gives up after 90 s, and a client that leaves earlier does not
+     * learn the outcome.
+     */
     public static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(100);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
@@ -64,7 +67,7 @@ public final class ConnectClient {
     /** Whether the worker has joined its group. Workers before 3.9 have no {@code /health}, so the connector list stands in. */
     public boolean isReady() {
         try {
-            // A newer worker may begin serving between two requests.
+            // Ask for /health again, because a newer worker may have begun serving between the first two requests.
             return serves("/health") || (serves("/connectors") && !serves("/health"));
         } catch (ConnectRestException e) {
             return false;
@@ -129,7 +132,7 @@ public final class ConnectClient {
     /** Creates a stopped connector, which exposes the offsets left under its name. Fails if the connector exists. */
     public void createStopped(String name, Map<String, ?> settings) {
         send("POST", "/connectors", Map.of("name", name, "initial_state", "STOPPED", "config", settings));
-        // The connector list omits it until it has a status.
+        // Wait for the connector's status, because the connector list omits it until then.
         if (!Poll.until(() -> status(name).isPresent(), STOP_TIMEOUT)) {
             throw new ConnectRestException(
                     "Connector %s was created stopped, but has no status after %d s."

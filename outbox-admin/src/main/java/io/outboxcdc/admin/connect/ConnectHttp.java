@@ -87,7 +87,10 @@ final class ConnectHttp {
         return json;
     }
 
-    /** A login page must not pass for "no connectors" or for an accepted change. */
+    /**
+     * The error for a response that is not Connect's. A login page must not be mistaken for "no connectors" or for an accepted
+     * change.
+     */
     ConnectRestException unexpectedResponse(String path) {
         return new ConnectRestException(
                 "The response of %s to %s is not from Kafka Connect. Check the URL and any proxy".formatted(url, path),
@@ -95,7 +98,10 @@ final class ConnectHttp {
                 null);
     }
 
-    /** Connect answers 409 during a rebalance, and also for a name that is taken, which no retry fixes. */
+    /**
+     * Retries a request while the worker is unavailable. Connect answers 409 during a rebalance, and also for a name that is
+     * taken, which no retry fixes.
+     */
     private static RetryPolicy<HttpResponse<String>> whileUnavailable(Duration timeout) {
         return RetryPolicy.<HttpResponse<String>>builder()
                 .handleResultIf(response -> response != null

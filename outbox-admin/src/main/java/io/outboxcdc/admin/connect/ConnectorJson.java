@@ -19,7 +19,7 @@ final class ConnectorJson {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
-    /** The mistake is the first one whose lenient mode gets the parser further. */
+    /** Advice for each of Jackson's lenient modes. The first mode that gets the parser further identifies the mistake. */
     private static final List<Map.Entry<JsonReadFeature, String>> MISTAKES = List.of(
             Map.entry(JsonReadFeature.ALLOW_TRAILING_COMMA, "remove the trailing comma before the closing bracket"),
             Map.entry(JsonReadFeature.ALLOW_JAVA_COMMENTS, "JSON does not allow comments"),

@@ -56,7 +56,7 @@ final class ConnectorYaml {
         return Stream.of(config.set("name", resource.path("metadata").get("name")));
     }
 
-    /** Jackson's own tree would turn an alias into its name, and 1.10 into 1.1. */
+    /** Converts a YAML node to JSON. Jackson's own YAML parser would turn an alias into its name, and 1.10 into 1.1. */
     private static JsonNode node(YAMLParser parser) throws IOException {
         if (parser.isCurrentAlias()) {
             throw invalid(parser, "aliases are not supported; write the value out");

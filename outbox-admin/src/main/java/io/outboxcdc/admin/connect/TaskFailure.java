@@ -43,7 +43,7 @@ public record TaskFailure(String cause, boolean retriable) {
             .map(pattern -> Pattern.compile(pattern, Pattern.CASE_INSENSITIVE))
             .toList();
 
-    /** By pattern of the cause; the first match wins. */
+    /** The fixes, by a pattern of the cause. The first match wins. */
     private static final List<Map.Entry<String, String>> FIXES = List.of(
             Map.entry(
                     "password authentication failed|no pg_hba.conf entry|role .* (does not exist|is not)",
@@ -91,7 +91,10 @@ public record TaskFailure(String cause, boolean retriable) {
                 .findFirst();
     }
 
-    /** {@code STREAM_FAILED} quotes any SQL error, including that of a lost slot. */
+    /**
+     * Whether the message has the code of a transient failure. {@code STREAM_FAILED} can quote any SQL error, including a
+     * permanent one such as a lost slot.
+     */
     private static boolean isPassing(String message) {
         return TaskCode.of(message)
                 .filter(code -> code.kind() == TaskCode.Kind.PASSING)

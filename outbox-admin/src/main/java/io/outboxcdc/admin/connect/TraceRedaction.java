@@ -73,7 +73,10 @@ final class TraceRedaction {
         return CODED.matcher(trace).results().findFirst().map(found -> withoutSecrets(found.group(1)));
     }
 
-    /** The router lists them below its message. Further lines of other exceptions may quote a row, and are dropped. */
+    /**
+     * The invalid options, which the router lists below its message. Further lines of other exceptions may quote a row, and are
+     * dropped.
+     */
     private static String wrongOptions(String trace) {
         return trace.lines()
                 .dropWhile(line -> !line.contains(ROUTER_OPTIONS))

@@ -58,7 +58,10 @@ public record DeadLetter(ConsumerRecord<?, ?> record) {
                 .findFirst();
     }
 
-    /** Only the message names the table. The id before it can contain any text. */
+    /**
+     * Extracts the table from the error message, the only place that names it. The search skips the event id, which can contain
+     * any text.
+     */
     Optional<String> table() {
         String id = id();
         String prefix = reason() + ": row " + id.substring(0, Math.min(id.length(), ID_CHARACTERS_IN_MESSAGE));

@@ -31,7 +31,10 @@ public final class DeadLetterReader {
         }
     }
 
-    /** The part of a partition that is newer than the journals. Any redrive or discard of a letter in it moves a start. */
+    /**
+     * The part of a partition that is newer than the journals, as a cache key. Redriving or discarding a dead letter in it
+     * changes {@code starts}.
+     */
     private record Tail(String topicId, int partition, Map<TableId, Long> starts) {}
 
     private record Counted(long end, Map<String, Long> reasons) {}

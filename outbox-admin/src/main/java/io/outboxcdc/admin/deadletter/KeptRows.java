@@ -50,8 +50,8 @@ public record KeptRows(Connection connection, TableId outbox) {
     }
 
     /**
-     * Call it in the transaction that resolves the letters. A redriven row is then a new row, which retention keeps until the
-     * slots have confirmed it, and a publisher that rejects it again records that first.
+     * Ends the protection of these rows. Call it in the transaction that resolves their dead letters. A redriven row is then a
+     * new row, which retention keeps until the slots have confirmed it, and a publisher that rejects it again records that first.
      */
     public void release(String ids) throws SQLException {
         Sql.execute(connection, "DELETE FROM " + table() + " WHERE event_id IN (" + ids + ")");
@@ -73,15 +73,16 @@ public record KeptRows(Connection connection, TableId outbox) {
     }
 
     /**
-     * Keeps the rows of the letters that have arrived since the last call, in case their publisher did not. If that provably covers
-     * all letters of the connector, it also releases the rows that were kept only because they might have one.
+     * Scans the dead letters that have arrived since the last call and protects their rows, in case their publisher did not. If
+     * the scan provably covers all of the connector's dead letters, it also releases the rows that were kept only as a
+     * precaution.
      */
     public void update(Map<?, ?> client, Collection<String> topics, Optional<Pipeline> connector) throws SQLException {
         if (!Sql.exists(connection, Sql.related(outbox, "letter_scan"), "next_offset")) {
             return;
         }
         if (Sql.exists(connection, Sql.related(outbox, "retention_mark"), "column_versions")) {
-            // A check counts only for entries that precede it.
+            // Record column changes first, because a scan releases only the entries that precede it.
             Sql.execute(connection, "SELECT " + related("look_at_columns") + "()");
         }
         String start = Sql.text(connection, "SELECT clock_timestamp()::text");
@@ -106,7 +107,10 @@ public record KeptRows(Connection connection, TableId outbox) {
         }
     }
 
-    /** A missing topic means that there are no letters, unless this is another cluster or a transform renames the topic. */
+    /**
+     * Whether these topics provably contain all of the pipeline's dead letters. A missing topic means that there are no letters,
+     * unless this is another cluster or a transform renames the topic.
+     */
     private boolean sendsLettersOnlyTo(Pipeline pipeline, Collection<String> topics, Set<String> existing) {
         return pipeline.isOutbox(outbox)
                 && pipeline.routers().stream()

@@ -20,7 +20,7 @@ public record ParkedMessages(List<Count> counts, List<TableId> unreadable) {
     public static final String UNREADABLE_FIX =
             "Apply 70_inbox.sql again, and grant the role pg_monitor and USAGE on the schema.";
 
-    /** The constraint has the same name in every installation. */
+    /** Finds the inboxes' message tables by a constraint that has the same name in every installation. */
     private static final String TABLES = """
             SELECT nspname, relname, has_schema_privilege(n.oid, 'USAGE') AND has_column_privilege(c.oid, 'state', 'SELECT')
             FROM pg_constraint JOIN pg_class c ON c.oid = conrelid JOIN pg_namespace n ON n.oid = relnamespace

@@ -26,7 +26,7 @@ public record KafkaCluster(
         Map<String, Topic> topics,
         Optional<Boolean> exactlyOnceWorkers) {
 
-    /** Brokers do not report their release, only the metadata levels that they support. */
+    /** The metadata level of Kafka 4.3. Brokers do not report their release, only the metadata levels that they support. */
     private static final int METADATA_4_3 = 30;
 
     private static final int METADATA_4_4 = 33;

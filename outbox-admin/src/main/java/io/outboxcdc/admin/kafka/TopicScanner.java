@@ -89,7 +89,7 @@ public final class TopicScanner implements AutoCloseable {
         if (admin == null) {
             Properties own = new Properties();
             own.putAll(settings);
-            // Unlike a consumer, it refuses an API timeout below the request timeout.
+            // Unlike a consumer, an admin client refuses an API timeout below the request timeout.
             own.remove("default.api.timeout.ms");
             admin = Admin.create(own);
         }

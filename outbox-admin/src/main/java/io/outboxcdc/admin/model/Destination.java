@@ -36,7 +36,7 @@ public record Destination(
         return filter.filter(alias -> topics.isEmpty());
     }
 
-    /** The opaque transform, unless an existing topic shows that it keeps the name. */
+    /** The transform that cannot be evaluated and so may rename the topic; empty if an expected topic exists. */
     public Optional<String> mayBeRenamedBy(Set<String> existing) {
         return opaque.filter(alias -> existing.stream().noneMatch(topic -> matches(topics, topic)));
     }

@@ -64,7 +64,7 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
         return settings.resolved("slot.name", "debezium");
     }
 
-    /** Also empty for decoding plugins other than pgoutput, which use no publication. */
+    /** The publication's name. It is also empty for decoding plugins other than pgoutput, which use none. */
     public Optional<String> publication() {
         return settings.resolved("publication.name", "dbz_publication")
                 .filter(name -> settings.keyword("plugin.name", "decoderbufs").equals("pgoutput"));
@@ -97,7 +97,7 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
         return new TransformChain(this);
     }
 
-    /** False also when a transform drops them. */
+    /** Whether heartbeats are enabled, and no transform drops them. */
     public boolean sendsHeartbeats() {
         return (settings.isReference("heartbeat.interval.ms")
                         || settings.number("heartbeat.interval.ms").orElse(0L) > 0)

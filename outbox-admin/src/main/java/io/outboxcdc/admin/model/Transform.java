@@ -17,7 +17,10 @@ record Transform(String alias, ConnectorSettings connector) {
         HEARTBEAT
     }
 
-    /** Transforms of Kafka and Debezium that neither rename nor drop inserts. A router passes on what is not its own. Users declare others with {@code outbox.neutral}. */
+    /**
+     * Transforms of Kafka and Debezium that neither rename nor drop inserts. Routers count too, because they pass unrelated
+     * records through. Users declare further transforms with {@code outbox.neutral}.
+     */
     private static final Set<String> NEUTRAL = Set.of(
             "Cast",
             "ExtractField",
@@ -96,7 +99,10 @@ record Transform(String alias, ConnectorSettings connector) {
                 .anyMatch(key -> key.endsWith(".route.tombstone.on.empty.payload") && connector.flag(key, true));
     }
 
-    /** Rows and other transforms can add headers, and a dead letter may lack its id. */
+    /**
+     * Whether the record has this header; empty if that is unknown. Rows and other transforms can add headers, and a dead letter
+     * may lack its id.
+     */
     private Optional<Boolean> hasHeader(String name, Input input) {
         if (name.equals("outbox.error.reason") || name.equals("outbox.error.message")) {
             return Optional.of(input == Input.DEAD_LETTER);
@@ -140,7 +146,10 @@ record Transform(String alias, ConnectorSettings connector) {
         };
     }
 
-    /** Kafka's filter drops whatever it is applied to, and others look at the content. OutboxConnector exempts dead letters. */
+    /**
+     * Applies a filter. Kafka's filter drops whatever it is applied to, and others look at the content. OutboxConnector exempts
+     * dead letters.
+     */
     private Destination filter(String topic, Input input) {
         if (input == Input.DEAD_LETTER && Pipeline.of(connector.raw()).usesOutboxConnector()) {
             return Destination.of(topic);

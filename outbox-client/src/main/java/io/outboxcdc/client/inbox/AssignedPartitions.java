@@ -43,7 +43,7 @@ final class AssignedPartitions {
         return true;
     }
 
-    /** For partitions that another consumer may have advanced, or an operator reset. */
+    /** Forgets partitions whose offsets another consumer may have advanced, or an operator may have reset. */
     void unload(Collection<TopicPartition> partitions) {
         partitions.forEach(loaded::remove);
         tracked.keySet().retainAll(loaded);
@@ -53,7 +53,7 @@ final class AssignedPartitions {
         return Set.copyOf(loaded);
     }
 
-    /** Empty until the partition has a checkpoint. */
+    /** The partition's progress; empty until it has a checkpoint. */
     Optional<PartitionProgress> progress(TopicPartition partition) {
         return Optional.ofNullable(tracked.get(partition));
     }
@@ -66,7 +66,7 @@ final class AssignedPartitions {
         tracked.remove(partition);
     }
 
-    /** Empty while the client is still looking it up, or if the partition was just revoked. */
+    /** The consumer's position; empty while the client is still looking it up, or if the partition was just revoked. */
     Optional<Long> position(TopicPartition partition) {
         try {
             return Optional.of(kafka.position(partition, Duration.ZERO));
@@ -96,8 +96,8 @@ final class AssignedPartitions {
     }
 
     /**
-     * An offset may pass the checkpoint only over offsets without records, such as transaction markers. Otherwise a commit that is
-     * retried after a rewind would skip the lost records.
+     * Limits an offset that is about to be committed. An offset may pass the checkpoint only over offsets without records, such
+     * as transaction markers. Otherwise a commit that is retried after a rewind would skip the lost records.
      */
     private OffsetAndMetadata limited(TopicPartition partition, OffsetAndMetadata offset, PartitionProgress progress) {
         long claimed = progress.checkpoint().current().next();

@@ -44,7 +44,7 @@ final class CheckpointMetadata {
                 : Optional.empty();
     }
 
-    /** Invalidates the metadata if the group gets another inbox, or if a tool copies it to another offset or topic. */
+    /** A prefix that invalidates the metadata if the group gets another inbox, or if a tool copies it to another offset or topic. */
     private String prefix(TopicPartition partition, OffsetAndMetadata offset) {
         CRC32 owner = new CRC32();
         owner.update(String.join(

@@ -78,8 +78,8 @@ public final class InboxReceiver {
     }
 
     private TrackingProxy.Receiver receiver(Claims claims) {
-        // An intake remembers a handler failure that it could not record, so that redelivery does not rerun the
-        // handler.
+        // Keep the Intake of a failed call. It remembers a handler failure that it could not record, so that redelivery
+        // does not rerun the handler.
         Map<TopicPartition, Intake> unfinished = new ConcurrentHashMap<>();
         return record -> {
             TopicPartition partition = new TopicPartition(record.topic(), record.partition());

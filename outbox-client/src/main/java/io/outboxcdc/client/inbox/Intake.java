@@ -101,7 +101,10 @@ final class Intake {
         }
     }
 
-    /** The first lost connection counts as an outage. The second counts as an attempt, since the message may cause it. */
+    /**
+     * Retries a message that lost its connection. The first lost connection counts as an outage. The second counts as an attempt,
+     * since the message may cause it.
+     */
     private void takeReconnecting(InboxMessage message) throws SQLException {
         if (!message.id().equals(disconnected) && (unstored == null || !unstored.isOf(message))) {
             try {

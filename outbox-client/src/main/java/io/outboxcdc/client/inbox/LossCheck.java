@@ -37,7 +37,8 @@ record LossCheck(
                     .map(known -> known.checkpoint().lostFrom(stored.of(partition)))
                     .orElse(OptionalLong.empty());
             if (from.isPresent()) {
-                // Pending records would overtake the reread ones. Their claim fails, and the next poll rewinds.
+                // Do not rewind while polled records are pending, because they would overtake the reread ones. Their
+                // claim fails, and the next poll rewinds.
                 if (!progress.orElseThrow().hasPendingRecords()) {
                     position(partition, polled)
                             .ifPresent(position -> lost.put(partition, Math.min(position, from.getAsLong())));

@@ -21,7 +21,7 @@ final class OffsetTable {
     /** The hint makes Pgpool send the transaction's query to the primary. */
     private static final String ON_PRIMARY = "/*NO LOAD BALANCE*/ ";
 
-    /** Tests before reading, so that a database with older SQL does not log an error at each check. */
+    /** Checks that the table is usable before it is read, so that a database with older SQL does not log an error at each check. */
     private static final String ACCESS = ON_PRIMARY + """
             SELECT pg_is_in_recovery(), t IS NOT NULL, has_table_privilege(t, 'SELECT') AND has_table_privilege(t, 'INSERT')
                 AND has_table_privilege(t, 'UPDATE') AND NOT row_security_active(t)
@@ -134,7 +134,7 @@ final class OffsetTable {
             try (ResultSet row = statement.executeQuery()) {
                 row.next();
                 if (row.getBoolean(1)) {
-                    // Its replication lag would look like a loss.
+                    // A standby's replication lag would look like lost commits.
                     throw new SQLException("The database is a standby. Connect the consumer to the primary.");
                 }
                 if (!row.getBoolean(2)) {

@@ -157,7 +157,8 @@ final class OffsetTracker implements Claims {
                 OffsetRange previous = known.get().previous();
                 extensions.add(new OffsetTable.Extension(partition, current, Math.max(current.next(), end.getValue())));
                 if (current.isEmpty() && previous != null) {
-                    // A range's first claim has only the previous range to verify.
+                    // A new range has no row yet, so its first claim checks for lost commits against the previous
+                    // range.
                     extensions.add(new OffsetTable.Extension(partition, previous, previous.next()));
                 }
             } else if (enabled) {

@@ -23,7 +23,10 @@ final class PartitionProgress {
         return pending;
     }
 
-    /** Offsets that go back without a seek can belong to other records, as in a recreated topic, so they start a new range. */
+    /**
+     * Records a poll. Offsets that go back without a seek can belong to other records, as in a recreated topic, so they start a
+     * new range.
+     */
     void polled(long first, long next) {
         if (first < Math.max(polledTo, checkpoint.current().first())) {
             checkpoint = checkpoint.restartedAt(first);

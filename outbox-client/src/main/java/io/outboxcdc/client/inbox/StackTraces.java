@@ -44,7 +44,7 @@ final class StackTraces {
                 .collect(Collectors.joining(", caused by "));
     }
 
-    /** A long chain loses its middle, never its root cause. */
+    /** The exception and its causes. A long chain is cut in the middle, so that the root cause remains. */
     private static List<Throwable> chain(Throwable failure) {
         Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         List<Throwable> chain =

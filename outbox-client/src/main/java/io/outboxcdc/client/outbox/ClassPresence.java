@@ -1,6 +1,6 @@
 package io.outboxcdc.client.outbox;
 
-/** Whether an optional dependency is there. */
+/** Detects optional dependencies on the class path. */
 final class ClassPresence {
 
     private ClassPresence() {}

@@ -28,7 +28,7 @@ final class EventChecks {
         this.maxRecordBytes = maxRecordBytes;
     }
 
-    /** All that is wrong with a row; empty when it can be published. */
+    /** Returns all of a row's problems; empty if it can be published. */
     List<String> problems(OutboxRow row) {
         List<String> problems = new ArrayList<>();
         if (row.id().equals(OutboxEvent.NIL)) {
@@ -50,7 +50,7 @@ final class EventChecks {
         return problems;
     }
 
-    /** A payload that is null by mistake would be a tombstone, or JSON null: neither is what the caller meant. */
+    /** Rejects a null payload, which would otherwise be published as a tombstone or as JSON null by mistake. */
     static Optional<String> payload(Payload payload) {
         Object content = payload;
         if (payload instanceof Payload.Value value) {

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
-/** An event as it goes into the table. {@code payloadText} and {@code payloadBytes} are never both there. */
+/** The column values of an event. At most one of {@code payloadText} and {@code payloadBytes} is set. */
 record OutboxRow(
         UUID id,
         String aggregateType,

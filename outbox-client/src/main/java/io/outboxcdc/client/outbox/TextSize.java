@@ -5,7 +5,7 @@ final class TextSize {
 
     private TextSize() {}
 
-    /** In UTF-8, without encoding it. */
+    /** The length in UTF-8, computed without encoding the text. */
     static long utf8(String text) {
         long bytes = 0;
         for (int i = 0; i < text.length(); i++) {
@@ -43,7 +43,7 @@ final class TextSize {
         return bytes;
     }
 
-    /** Half of a surrogate pair counts two, the pair four. */
+    /** The length of one char in UTF-8. Each half of a surrogate pair counts as two bytes. */
     private static int utf8(char c) {
         if (c < 0x80) {
             return 1;

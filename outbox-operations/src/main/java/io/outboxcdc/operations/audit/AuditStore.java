@@ -20,7 +20,10 @@ record AuditStore(Connection connection, TableId outbox, String pipeline) {
         T run() throws SQLException;
     }
 
-    /** A task restarts some time after its configuration changes, so a new one counts only from the next round. */
+    /**
+     * Stores the routing digest. A task restarts some time after its configuration changes, so a new one counts only from the
+     * next round.
+     */
     private static final String ROUTING = """
             UPDATE %s SET routing = given,
                 routed_xid = CASE WHEN coalesce(routing, given) = given THEN coalesce(routed_xid, pg_current_xact_id()::text::bigint) END
@@ -74,7 +77,7 @@ record AuditStore(Connection connection, TableId outbox, String pipeline) {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Oldest first. Omits those that a logical restore has copied. */
+    /** The checkpoints, oldest first, without those that a logical restore has copied. */
     List<Checkpoint> history() throws SQLException {
         return Sql.list(
                 connection,
@@ -116,7 +119,7 @@ record AuditStore(Connection connection, TableId outbox, String pipeline) {
         });
     }
 
-    /** Call it within {@link #write}. */
+    /** Stores a checkpoint. Call it within {@link #write}. */
     void add(Checkpoint checkpoint, LogPositions starts, LogPositions ends, String doubt) throws SQLException {
         Sql.execute(
                 connection,
@@ -143,7 +146,7 @@ record AuditStore(Connection connection, TableId outbox, String pipeline) {
         }
     }
 
-    /** Call it within {@link #write}. */
+    /** Deletes the later checkpoints. Call it within {@link #write}. */
     long deleteAfter(long xid) throws SQLException {
         return Sql.execute(
                 connection, "DELETE FROM " + table("mark") + " WHERE pipeline = ? AND before_xid > ?", pipeline, xid);

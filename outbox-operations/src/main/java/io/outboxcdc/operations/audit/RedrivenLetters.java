@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/** A dead letter stops accounting for its row at a redrive, which commits the journal entry together with the new row. */
+/**
+ * Excludes redriven dead letters from the audit. After a redrive, which commits its journal entry together with the new row, only
+ * a new record proves that row's delivery.
+ */
 record RedrivenLetters(Connection connection, List<TableId> outboxes, EventTopics topics, Window window) {
 
     private static final String REDRIVEN =

@@ -54,7 +54,10 @@ public final class VerifiedHistory {
         checkpoints = candidates.takeWhile(each -> each.xid() <= end);
     }
 
-    /** None if a topic may be compacted, because there a record that Kafka has lost looks like one that it has compacted. */
+    /**
+     * The history that these checkpoints verify. It is empty if a topic may be compacted, where a lost record looks like a
+     * compacted one.
+     */
     public static VerifiedHistory of(Checkpoints candidates, TopicLog log, EventTopics topics)
             throws SQLException, InterruptedException {
         Checkpoints valid = candidates.validIn(log, topics);
@@ -82,14 +85,15 @@ public final class VerifiedHistory {
                 .collect(Collectors.joining(" OR ", "(", ")"));
     }
 
-    /** Oldest first. */
+    /** The unverified ranges of transactions, oldest first. */
     public List<Stretch> stretches() {
         List<Stored> all = checkpoints.all();
         if (all.isEmpty()) {
             return List.of(new Stretch(xact -> "true", Map.of(), Optional.empty()));
         }
         List<Stretch> stretches = new ArrayList<>();
-        // The audit's first checkpoint does not wait for earlier rows, so their records can be as late as the second.
+        // The first checkpoint does not wait for the delivery of earlier rows, so their records can extend to the
+        // second checkpoint.
         stretches.add(new Stretch(
                 xact -> "NOT " + Transactions.since(xact, all.get(0).xid()), Map.of(), ends(all.get(1))));
         for (int i = 1; i < all.size(); i++) {

@@ -86,7 +86,7 @@ final class DatabaseReview {
         return new SlotDatabase(connection, slot);
     }
 
-    /** 0 on a standby, and where a managed service refuses the function. */
+    /** The server's timeline; 0 on a standby, or if a managed service refuses the function. */
     private static int timeline(Connection connection) {
         try {
             return Sql.list(

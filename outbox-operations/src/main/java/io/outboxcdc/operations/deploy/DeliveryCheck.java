@@ -52,7 +52,8 @@ final class DeliveryCheck {
 
     /** Waits for the position to advance. Returns no finding if it does, and an error if heartbeats should have advanced it. */
     List<Finding> await(Consumer<String> status) {
-        // The position, not the process, so that a task that keeps reconnecting does not look like progress.
+        // Watch the position instead of the walsender's process id, so that a task that keeps reconnecting does not
+        // look like progress.
         Supplier<Optional<?>> position = request.database()
                 .flatMap(address ->
                         pipeline.slot().map(slot -> TaskWait.ofSlot(address, slot, ReplicationSlot::confirmed)))

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 /** What a deployment changes, a line for each setting; secrets are masked. */
 final class SettingsDiff {
 
-    /** Connect adds this setting itself. */
+    /** The setting that Connect adds by itself, and which is therefore not compared. */
     private static final String NAME = "name";
 
     private SettingsDiff() {}

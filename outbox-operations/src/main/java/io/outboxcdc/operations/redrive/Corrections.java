@@ -71,7 +71,7 @@ public record Corrections(Map<String, String> values, List<String> nulls) {
         return expressions;
     }
 
-    /** Where a connector publishes, {@code published_at} has a default. */
+    /** Whether the relay publishes the table. If a connector does, {@code published_at} has a default. */
     static boolean isRelayed(MappedTable table) {
         Column published = table.columns().get("published_at");
         return published != null

@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Letters that hold their aggregate. The publisher recognizes a redrive by its id and key, and must be told of any other resolution. */
+/**
+ * The dead letters that hold their aggregate. The connector or relay recognizes a redrive by its id and key, and must be told of
+ * any other resolution.
+ */
 record HeldLetters(LetterSource source, HoldTables holds) {
 
     private static final String HOLDS = """
@@ -17,14 +20,20 @@ record HeldLetters(LetterSource source, HoldTables holds) {
                 WHERE (letter.target, letter.event) = (plan.target, plan.event) AND waiting.reason IS NOT NULL
                   AND plan.aggregate_id IN (plan.original_key, waiting.aggregate_id) AND waiting.aggregate_type IN ('', plan.aggregate_type))""";
 
-    /** A restarting task may be about to store its hold again, so a connector that holds gets the decision in any case. */
+    /**
+     * Records the operator's decision for the publisher. If a connector uses {@code hold}, it is recorded even without a stored
+     * hold, because a restarting task may be about to store that again.
+     */
     private static final String DECIDE = """
             INSERT INTO %s (event_id, source_lsn, new_event_id)
             SELECT DISTINCT event_id, source_lsn, new_id FROM letter JOIN (%s) AS decided (target, event, new_id) USING (target, event)
             WHERE %s AND source_lsn <> '' OR EXISTS (
                 SELECT FROM %s AS waiting WHERE (waiting.event_id, waiting.source_lsn) = (letter.event_id, letter.source_lsn))""";
 
-    /** An event with another key leaves its aggregate. A letter spells a binary key differently from the row. */
+    /**
+     * Selects the redriven events whose id or key was corrected. A new key takes the event out of its held aggregate. The stored
+     * hold is consulted too, because a dead letter formats a binary key differently from the row.
+     */
     private static final String CHANGED = """
             SELECT target, event, CASE WHEN NOT moved THEN event_id END FROM plan, LATERAL (
                 SELECT aggregate_id <> original_key AND NOT EXISTS (
@@ -52,7 +61,10 @@ record HeldLetters(LetterSource source, HoldTables holds) {
                 .collect(Collectors.joining("", "false", ""));
     }
 
-    /** The slots of the pipelines that hold on these outboxes. One that lags has not stored its hold yet, so all of them count. */
+    /**
+     * The slots of all pipelines that use {@code hold} on these outboxes, including those without a stored hold, which may only
+     * be lagging.
+     */
     Set<String> holdingSlots() throws SQLException {
         Set<String> slots = new TreeSet<>();
         for (TableId outbox : holds.outboxes()) {
@@ -66,7 +78,7 @@ record HeldLetters(LetterSource source, HoldTables holds) {
         return slots;
     }
 
-    /** {@code events} is a query for {@code (target, event)}. */
+    /** Tells the publishers that these dead letters are resolved. {@code events} is a query for {@code (target, event)}. */
     void resolve(String state, String events) throws SQLException {
         for (TableId outbox : holds.outboxes()) {
             String waiting = Sql.related(outbox, "waiting").sql();

@@ -13,7 +13,10 @@ final class JournalTable {
 
     private static final String CREATE = Sql.script("runtime/dead_letter_journal.sql");
 
-    /** The roles that the scripts let keep rows, and else the connector's login, as configured or as connected. */
+    /**
+     * Generates a GRANT for each role that the scripts allow to protect rows, or else for the connector's configured or connected
+     * login.
+     */
     private static final String GRANT_IDS = """
             SELECT format('GRANT SELECT (event_id) ON %s TO %I', journal, rolname) FROM pg_roles, CAST(? AS regclass) AS journal,
                 LATERAL (SELECT oid IN (SELECT grantee FROM pg_proc, aclexplode(proacl) WHERE pg_proc.oid = to_regprocedure(?))) AS known (scripts)
@@ -46,7 +49,8 @@ final class JournalTable {
             source.outbox().pipeline().slot().orElse("")
         };
         for (String grant : Sql.texts(source.connection(), GRANT_IDS, values)) {
-            // A login that has just inherited the privilege gets none of its own, which would block DROP ROLE.
+            // Check again, because a login may have just inherited the privilege. A needless direct grant would block
+            // DROP ROLE.
             if (Sql.texts(source.connection(), GRANT_IDS, values).contains(grant)) {
                 source.execute(grant);
             }

@@ -40,7 +40,7 @@ public record LetterSource(
         });
     }
 
-    /** Shown with an empty result, whose cause may be a wrong table or topic. */
+    /** Describes what was searched. It is shown with an empty result, whose cause may be a wrong table or topic. */
     public String scope() {
         return "of " + tableIds().stream().map(TableId::toString).collect(Collectors.joining(", ")) + " in "
                 + String.join(", ", topics.deadLetters());

@@ -21,7 +21,10 @@ record OtherPipelines(LetterSource source) {
             SELECT slot_name FROM pg_replication_slots WHERE slot_name::text IN (
                 SELECT unnest(kept_for) FROM %s WHERE event_id IN (SELECT event_id FROM letter WHERE selected))""";
 
-    /** Their slots, without shard suffixes. A pipeline that lags has not written its letter yet, so every registered one counts. */
+    /**
+     * The other pipelines' slots, without shard suffixes. Every registered slot counts, because a lagging pipeline has not
+     * written its dead letter yet.
+     */
     Set<String> slots() throws SQLException {
         Set<String> slots = new TreeSet<>();
         HeldLetters.of(source).holdingSlots().forEach(slot -> slots.add(base(slot)));

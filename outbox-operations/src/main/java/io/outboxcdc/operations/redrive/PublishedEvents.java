@@ -44,7 +44,10 @@ record PublishedEvents(LetterSource source) {
     static final String HAS_ROUTE =
             "EXISTS (SELECT FROM route WHERE (target, aggregate_type) = (plan.target, plan.aggregate_type))";
 
-    /** Rows also cover events that are still in the slot. An update changes a row's commit order, but not its creation time. */
+    /**
+     * Finds events that a later row of their aggregate has overtaken. Unlike records, rows include events that are still in the
+     * slot. An update changes a row's commit order, but not its creation time.
+     */
     static final String LATER_ROWS = """
             number IN (
                 SELECT number FROM plan JOIN (
@@ -54,7 +57,10 @@ record PublishedEvents(LetterSource source) {
                 ) AS last USING (aggregate_type, aggregate_id) LEFT JOIN neighbour AS own USING (from_relid, place)
                 WHERE last.origin > plan.origin OR last.rank > own.rank OR last.written > own.written)""";
 
-    /** Records also cover deleted rows. Where neither capture times nor rows tell the order, the other event counts as later. */
+    /**
+     * Finds events that a later record of their aggregate has overtaken, even if its row was deleted. If neither capture times
+     * nor rows show the order, the other event counts as later.
+     */
     private static final String LATER_RECORDS = """
             number IN (
                 SELECT number FROM plan JOIN route USING (target, aggregate_type) JOIN (
@@ -66,7 +72,7 @@ record PublishedEvents(LetterSource source) {
                 WHERE route.topic IN ('', last.topic) AND (last.origin > plan.origin OR %s AND last.millis > plan.millis OR plan.millis <=
                     CASE WHEN own.rank IS NULL OR repeated AND own.written IS NULL THEN last.millis ELSE millis_without_row END))""";
 
-    /** In hexadecimal, because a key can be binary. */
+    /** The record's key in hexadecimal, because it can be binary. */
     static String key(ConsumerRecord<?, ?> record) {
         return HexFormat.of().formatHex(RecordText.key(record).getBytes(UTF_8));
     }
@@ -123,7 +129,10 @@ record PublishedEvents(LetterSource source) {
         return HeaderText.of(record.headers(), HeaderText.ID).orElse("");
     }
 
-    /** With a timestamp column, a record's time says nothing about when it was published. */
+    /**
+     * Whether record timestamps are capture times. With a timestamp column, a record's time says nothing about when it was
+     * published.
+     */
     private boolean hasCaptureTimes() {
         return source.tables().stream()
                 .allMatch(table -> table.find(ColumnRole.TIMESTAMP).isEmpty());
@@ -146,7 +155,10 @@ record PublishedEvents(LetterSource source) {
         return all;
     }
 
-    /** None if the router rejects the type. An empty name stands for any topic, where the routing is unknown. */
+    /**
+     * The topics of an aggregate type; none if the router rejects it. An empty name stands for any topic, where the routing is
+     * unknown.
+     */
     private List<String> topicsOf(Router router, String type) {
         if (Stream.of("route.topic.regex", "route.topic.replacement").anyMatch(router.options()::isReference)) {
             return List.of("");
@@ -157,7 +169,7 @@ record PublishedEvents(LetterSource source) {
                 .toList();
     }
 
-    /** A filter of fixed size; a false match only costs a row in {@code sent}. */
+    /** A fixed-size filter of the planned events' ids and keys. A false match only costs a row in {@code sent}. */
     private BitSet idsAndKeys() throws SQLException {
         BitSet filter = new BitSet(FILTER_BITS);
         // The driver streams rows only inside a transaction.

@@ -27,7 +27,7 @@ public final class Redrive {
 
     private static final int SIZE = 2_000;
 
-    /** The plan's number orders this redrive. The row's own position is kept for later repairs. */
+    /** Queues the existing rows in the order of the plan. Each row's original position is kept for later repairs. */
     private static final String QUEUE = """
             (target, id, aggregate_type, aggregate_id, created_at, turn, place, from_relid,
                 first_xact, written, nth, first_place, row_key, restored)
@@ -35,7 +35,10 @@ public final class Redrive {
                 first_xact, written, nth, first_place, row_key, restored
             FROM plan, CAST(entry AS %s) AS found WHERE entry IS NOT NULL AND %s""";
 
-    /** The current time, because the partition of the original one may be gone. The first letter's time, rounded up, is the position. */
+    /**
+     * Queues the rows that are rebuilt from their dead letters. They get the current time, because the original time's partition
+     * may be gone. Later repairs order them by their first dead letter's time, rounded up.
+     */
     private static final String REBUILD = """
             (target, id, aggregate_type, aggregate_id, created_at, turn, nth, written, data)
             SELECT target, event_id, aggregate_type, aggregate_id, now(), number, number, to_timestamp((millis + 1) / 1000.0), ROW(%s)::text
@@ -123,7 +126,10 @@ public final class Redrive {
         return redriven;
     }
 
-    /** A column that the letter lacks was added later, or is not captured. */
+    /**
+     * SQL for a rebuilt row's values. A column that the dead letter lacks was added later or is not captured, and gets its
+     * default.
+     */
     private String rebuiltValues(ReplayQueue queue, MappedTable table) throws SQLException {
         Map<String, String> values = queue.defaults(table);
         values.replaceAll(

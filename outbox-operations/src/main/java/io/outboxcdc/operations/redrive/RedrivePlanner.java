@@ -24,11 +24,11 @@ import java.util.stream.Stream;
  */
 record RedrivePlanner(LetterSource source, RedriveOptions options) {
 
-    /** By which a row without an id is recognized. */
+    /** The columns by which a row without an id is recognized. */
     private static final List<ColumnRole> IDENTIFYING =
             List.of(ColumnRole.AGGREGATE_TYPE, ColumnRole.KEY, ColumnRole.PAYLOAD);
 
-    /** An event that is rejected again keeps the place of its first letter. */
+    /** Finds each event's first dead letter. An event that is rejected again keeps the place of its first letter. */
     private static final String HISTORY = """
             CREATE TEMPORARY TABLE history AS
             SELECT target, event, min(record_offset) AS origin, min(record_millis) AS millis, count(*) > 1 AS repeated,
@@ -55,7 +55,10 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
             FROM (SELECT *, queued::text AS entry, count(*) OVER (PARTITION BY target, id) AS matches FROM %s AS queued) AS found
             WHERE found.target = plan.target AND plan.event_id = CASE WHEN found.id ~ '[^[:space:]]' THEN found.id ELSE '' END""";
 
-    /** Redriving these would put the earlier letter out of order. An unselected letter may need the same correction as its siblings. */
+    /**
+     * Marks the events that follow an unresolved dead letter of their aggregate, because redriving them would overtake it. An
+     * unselected dead letter may need the same correction as the selected ones, and so belong to the corrected aggregate.
+     */
     private static final String HOLD_BACK = """
             UPDATE plan SET facts = facts || '{AFTER_UNRESOLVED}'
             FROM (SELECT aggregate_type, aggregate_id, min(origin) AS origin FROM (
@@ -86,7 +89,7 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
                 : "";
     }
 
-    /** Returns the checkpoints before the first letter, from the last of which Kafka was read. */
+    /** Builds the plan, and returns the checkpoints that precede the first dead letter. Kafka was read from the last of those. */
     Checkpoints build(Checkpoints candidates) throws SQLException, InterruptedException {
         StringBuilder resolved = new StringBuilder();
         for (MappedTable table : source.tables()) {

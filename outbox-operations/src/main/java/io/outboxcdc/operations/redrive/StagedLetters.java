@@ -84,7 +84,10 @@ public final class StagedLetters {
         return load(selection, (letter, row) -> "");
     }
 
-    /** The journal, the kept rows and the hold decisions belong to the outbox, so a discard cannot be limited to one of its pipelines. */
+    /**
+     * Fails if another pipeline reads the outbox. The journal, the kept rows and the hold decisions belong to the outbox, so a
+     * discard cannot be limited to one of its pipelines.
+     */
     public void requireNoOtherPipeline() throws SQLException {
         Set<String> others = new OtherPipelines(source).slots();
         if (!others.isEmpty()) {

@@ -104,7 +104,7 @@ public final class Arrivals implements AutoCloseable {
                 .filter(found -> !found.isEmpty() || configs.keySet().containsAll(names.get()));
     }
 
-    /** Call it before the first row is reinserted. */
+    /** Starts watching Kafka. Call it before the first row is reinserted. */
     public void start() throws SQLException {
         read(this::ranges).orElse(List.of()).forEach(range -> next.put(range.partition(), range.end()));
     }

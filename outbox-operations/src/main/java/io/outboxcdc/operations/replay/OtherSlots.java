@@ -12,7 +12,10 @@ import java.util.TreeSet;
 
 /** Finds the slots of other pipelines, which also receive every reinserted row. */
 public final class OtherSlots {
-    /** A slot does not record its publication, so only one of the same name that lacks the table rules it out. */
+    /**
+     * Selects the slots that may read the outbox. A slot does not record its publication, so it is ruled out only if a
+     * publication of the same name lacks the table.
+     */
     private static final String READERS = """
             SELECT slot_name FROM pg_replication_slots s, (SELECT ?::regclass AS outbox) AS given
             WHERE database = current_database() AND NOT temporary AND wal_status IS DISTINCT FROM 'lost'

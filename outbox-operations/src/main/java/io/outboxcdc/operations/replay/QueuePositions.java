@@ -13,7 +13,10 @@ import java.util.Optional;
 final class QueuePositions {
     private static final String UNRECORDED = "replays > 0 AND restored IS NULL";
 
-    /** A row that was replayed without a record has only its creation time. It joins the commit of the row that was written before it. */
+    /**
+     * Estimates the original commit of a row that was replayed without its origin being recorded. Only its creation time is
+     * known, so it is assigned to the commit of the row written before it.
+     */
     private static final String ESTIMATE = """
             UPDATE %1$s SET first_xact = latest[2]::text::xid, committed = pg_xact_commit_timestamp(latest[2]::text::xid)
             FROM (SELECT ctid AS at, max(ARRAY[extract(epoch FROM committed), first_xact::text::numeric]) FILTER (WHERE committed > written)

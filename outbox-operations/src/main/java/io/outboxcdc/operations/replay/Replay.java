@@ -91,7 +91,10 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         return queue;
     }
 
-    /** Replaying a letter's row would bypass the order checks of a redrive, or outlive a discard as a second letter. */
+    /**
+     * Lists the unresolved dead letters, whose rows are skipped. Replaying one would bypass a redrive's order checks, or produce
+     * a second dead letter that remains after the first is discarded.
+     */
     private void listUnresolved(Arrivals arrivals) throws SQLException {
         Sql.execute(connection, "CREATE TEMPORARY TABLE unresolved (target int, id text)");
         List<TableId> names = tables.stream().map(MappedTable::id).toList();

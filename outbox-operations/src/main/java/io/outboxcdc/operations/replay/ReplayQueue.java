@@ -32,7 +32,7 @@ public final class ReplayQueue {
                 from_relid oid, commit_time timestamptz, replays int, data text, refusal text,
                 turn bigint, first_place tid, first_xact xid, row_xact xid, row_key uuid, restored boolean) ON COMMIT DROP""";
 
-    /** The id guards against a position that was reused since the row was selected. */
+    /** Loads the queued rows' values. It compares the id too, in case a physical position was reused since the row was selected. */
     private static final String LOAD = """
             UPDATE replay_queue SET data = event.data
             FROM (SELECT tableoid, ctid, %s, ROW(%s)::text FROM %s) AS event (relid, place, id, data)
@@ -48,7 +48,10 @@ public final class ReplayQueue {
                     OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY %s) AS latest FROM replay_queue) AS earlier
             WHERE replay_queue.ctid = earlier.at AND replay_queue.created_at < earlier.latest""".formatted(RowOrder.COLUMNS);
 
-    /** A partitioned outbox accepts an id twice, but not with the same time. Later rows shift along and keep their order. */
+    /**
+     * Makes the primary keys distinct. A partitioned outbox accepts an id twice, but not with the same time. Later rows shift
+     * along and keep their order.
+     */
     private static final String KEEP_KEYS_APART = """
             UPDATE replay_queue SET created_at = replay_queue.created_at + moved.steps * interval '1 microsecond'
             FROM (SELECT at, count(*) FILTER (WHERE repeats) OVER (PARTITION BY created_at ORDER BY %1$s) AS steps
@@ -56,7 +59,7 @@ public final class ReplayQueue {
                     row_number() OVER (PARTITION BY target, id, created_at ORDER BY %1$s) > 1 AS repeats FROM replay_queue) AS event) AS moved
             WHERE replay_queue.ctid = moved.at AND moved.steps > 0""".formatted(RowOrder.COLUMNS);
 
-    /** Rows are moved, not copied: a copy would look like a writer's retry next time. */
+    /** Deletes the original rows. If they stayed, the next repair would take their copies for a writer's retries. */
     private static final String DELETE =
             "DELETE FROM %s AS event USING replay_queue WHERE event.tableoid = replay_queue.from_relid AND event.ctid = replay_queue.place";
 
@@ -76,7 +79,10 @@ public final class ReplayQueue {
     private static final String ANY_LEFT =
             "SELECT count(*) > 0 FROM %s AS event JOIN replay_queue ON event.tableoid = replay_queue.from_relid AND event.ctid = replay_queue.place";
 
-    /** A row that was written after the discard is a new attempt, and a letter cannot tell apart the rows that share an id. */
+    /**
+     * Marks the rows of discarded events. It excludes a row written after the discard, which is a new attempt, and rows that
+     * share an id, which a dead letter cannot tell apart.
+     */
     private static final String MARK_DISCARDED = """
             UPDATE replay_queue SET refusal = 'DISCARDED' FROM %1$s AS letter
             WHERE letter.state = 'discarded' AND letter.event_id = replay_queue.id
@@ -259,7 +265,10 @@ public final class ReplayQueue {
         Sql.execute(connection, "DELETE FROM replay_queue WHERE " + condition);
     }
 
-    /** Autovacuum ignores temporary tables, and writers may be waiting for a query on this one. */
+    /**
+     * Updates the queue's statistics, because autovacuum ignores temporary tables, and writers may be waiting for a query on this
+     * one.
+     */
     public void analyze() throws SQLException {
         Sql.execute(connection, "ANALYZE replay_queue");
     }

@@ -28,7 +28,10 @@ public record RowOrder(
      */
     public static final String COLUMNS = "turn, committed, written, serial, nth, first_place, place";
 
-    /** A row older than its table comes from a dump, which restores tables in any order. System columns are as old as the table. */
+    /**
+     * SQL for the table's creation time, taken from its system columns, which never change. An older row comes from a dump, which
+     * restores tables in any order.
+     */
     private static final String TABLE_CREATED =
             "(SELECT pg_xact_commit_timestamp(a.xmin) FROM pg_attribute AS a WHERE a.attrelid = event.tableoid AND a.attnum = -1)";
 
@@ -66,7 +69,7 @@ public record RowOrder(
                 commitTime());
     }
 
-    /** Its creation time and its transaction's commit time. Unlike {@link #values}, these are cheap. */
+    /** SQL for the row's creation time and commit time. Unlike {@link #values}, these are cheap to compute. */
     String times() {
         return written() + ", " + timeOf(xact());
     }
@@ -102,7 +105,10 @@ public record RowOrder(
         return "coalesce(%s, %s, '-infinity')".formatted(timeOf(xact), written);
     }
 
-    /** An id that the database assigns follows the insert order. Without any time, the transaction id approximates it. */
+    /**
+     * SQL for a number that approximates the insert order. An id that the database assigns follows the insert order. Without any
+     * time, the transaction id approximates it.
+     */
     String serial(String id, String xact, String written) {
         return hasSerialIds(table)
                 ? id
@@ -135,7 +141,10 @@ public record RowOrder(
         return reduced ? "(" + timeOf(xact()) + " = original_commit) IS NOT TRUE" : predatesTable(written());
     }
 
-    /** Such a row was backdated rather than restored: a slot was already reading this table, in commit order. */
+    /**
+     * The SQL condition that a slot was registered for this table before the row committed. A row older than its table was then
+     * backdated rather than restored, and delivered in commit order.
+     */
     private String followsRegistration() {
         return reduced || !commitTimes
                 ? "false"

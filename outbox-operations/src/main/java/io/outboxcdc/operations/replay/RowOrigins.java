@@ -23,7 +23,10 @@ public record RowOrigins(TableId table) {
     private static final String CREATE = Sql.script("runtime/row_origin.sql");
     private static final String COLUMNS = "first_xact, written, nth, first_place";
 
-    /** An entry that is older than its table comes from a dump, and names another server's transaction. */
+    /**
+     * Restores the recorded order. The transaction id of an entry that is older than its table is ignored, because it comes from
+     * another server's dump.
+     */
     private static final String RESTORE = """
             UPDATE %1$s AS queued SET (first_xact, written, nth, first_place, committed, serial, restored) = (
                 SELECT xact, event.written, event.nth, event.first_place, %3$s, %4$s, true
@@ -37,7 +40,7 @@ public record RowOrigins(TableId table) {
 
     private static final String DUE = " WHERE checked_at < now() - interval '7 days'";
 
-    /** Empty until the first repair, and for a role that may not write it. */
+    /** The outbox's origin table; empty before the first repair, or if the role may not write it. */
     static Optional<RowOrigins> of(Connection connection, MappedTable outbox) throws SQLException {
         TableId table = name(outbox);
         return Sql.exists(connection, table, "first_xact")
@@ -114,7 +117,7 @@ public record RowOrigins(TableId table) {
         }
     }
 
-    /** Weekly at most, because it reads the whole outbox. */
+    /** Deletes the entries of rows that are gone. It runs at most weekly, because it reads the whole outbox. */
     private void prune(Connection connection, MappedTable outbox) throws SQLException {
         if (Sql.isTrue(connection, "EXISTS (SELECT FROM " + table.sql() + DUE + ")")) {
             String keys = EventTable.all(connection, List.of(outbox)).stream()

@@ -19,7 +19,10 @@ public final class RowSurvey {
         void run(List<EventTable> sources) throws SQLException;
     }
 
-    /** For queries. Rows that are not {@code own} matter only because they may share an id. */
+    /**
+     * The table's name, for queries. Rows whose column {@code own} is false are listed only because they may share an id with a
+     * selected row.
+     */
     public static final String TABLE = "pg_temp.surveyed";
 
     private static final String CREATE = """

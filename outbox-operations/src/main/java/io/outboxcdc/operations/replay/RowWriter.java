@@ -18,7 +18,10 @@ import java.util.stream.Collectors;
  * @param queue the queue's table
  */
 record RowWriter(MappedTable outbox, int target, String queue, Optional<RowOrigins> origins) {
-    /** Constraints may have become stricter. All rows are tried at once, and one by one only if that fails. */
+    /**
+     * Finds the rows that the outbox would now reject, since constraints may have become stricter. All rows are tried at once,
+     * and one by one only if that fails.
+     */
     private static final String TRY = """
             DECLARE
                 event record;
@@ -34,7 +37,7 @@ record RowWriter(MappedTable outbox, int target, String queue, Optional<RowOrigi
                 END LOOP;
             END""";
 
-    /** One statement per event, so that command numbers record the order among equal times. */
+    /** Inserts each event with its own statement, so that command numbers record the order among equal times. */
     private static final String WRITE = """
             #variable_conflict use_column
             DECLARE
@@ -95,7 +98,7 @@ record RowWriter(MappedTable outbox, int target, String queue, Optional<RowOrigi
         Sql.execute(connection, "TRUNCATE " + trial());
     }
 
-    /** The key comes from the stored row, since corrections and triggers can change it. */
+    /** Reinserts a row and records its origin. The key comes from the stored row, since corrections and triggers can change it. */
     private String reinsert() {
         return insertEvent(outbox.id().sql())
                 + origins.map(each -> " RETURNING %s INTO moved_row_key; IF FOUND THEN %s; END IF;"

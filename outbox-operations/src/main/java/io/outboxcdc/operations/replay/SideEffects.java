@@ -55,7 +55,8 @@ public record SideEffects(List<String> hooks, List<String> referencedTables) {
         if (hooks.isEmpty()) {
             return;
         }
-        // Gives way before a writer's deadlock_timeout. Writers can also wait for the rows that a foreign key locks.
+        // Time out before a writer's deadlock_timeout, so that no writer is aborted. Writers can also wait for the rows
+        // that a foreign key locks.
         Sql.execute(connection, "SET LOCAL lock_timeout = '500ms'");
         if (!referencedTables.isEmpty()) {
             Sql.execute(connection, "SET LOCAL statement_timeout = " + maxWritePause.toMillis());

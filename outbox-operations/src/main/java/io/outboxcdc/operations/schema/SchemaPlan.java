@@ -48,7 +48,7 @@ public record SchemaPlan(
         Installation inbox = reader.inbox(names.inbox());
         Map<String, String> installed = reader.settings(names);
         Map<String, String> passed = new TreeMap<>(installed);
-        // The scripts reset these two if they are omitted.
+        // Pass the installed values of these two settings, which the scripts would otherwise reset.
         passed.keySet().retainAll(Set.of(REPLICATION, "outbox.publish_created_at"));
         boolean relay = reader.isPublishedByRelay(names.outbox())
                 || ("on".equalsIgnoreCase(given.get(POLLING))

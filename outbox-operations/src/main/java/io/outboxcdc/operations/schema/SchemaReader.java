@@ -33,7 +33,8 @@ public final class SchemaReader {
     /** Takes no lock on the outbox. */
     public Installation outbox(TableName table) throws SQLException {
         Optional<String> adopt = source(table.related("adopt"));
-        // An earlier release's scripts leave the records in place, but overwrite this procedure.
+        // Trust the version records only if this marker is present. Reapplying an earlier release's scripts leaves the
+        // records, but removes the marker.
         if (adopt.orElse("").contains("Versioned installation") && has(table.related("schema_version"), "given")) {
             return recorded(table);
         }
@@ -83,7 +84,7 @@ public final class SchemaReader {
     List<String> scripts(TableName table, boolean relay) throws SQLException {
         String numbers = "[1-6].";
         if ((hasHolds(table) || hasAudit(table)) && !hasRegistry(table)) {
-            // Strict order or the audit for the user's own outbox table.
+            // The user's own outbox table gets only the scripts for holds and the audit.
             numbers = "10|15" + (hasHolds(table) ? "|55" : "") + (hasAudit(table) ? "|57" : "");
         } else if (relay) {
             numbers = has(table.related("upkeep"), "only_row") ? "[126].|55" : "1.|20|55|6.";
@@ -132,7 +133,8 @@ public final class SchemaReader {
 
     private boolean needsRecord(String script, TableName table) throws SQLException {
         return switch (script) {
-            // Other roles may apply these two, and the scripts after them fail if they were skipped.
+            // These two scripts record no version, because other roles may apply them. Later scripts fail if they were
+            // skipped.
             case "10_roles.sql", SLOT_SCRIPT -> false;
             case "30_publication.sql" ->
                 hasRegistry(table)

@@ -84,7 +84,7 @@ public final class SchemaUpgrade {
         }
     }
 
-    /** Other sessions queue behind a waiting ALTER TABLE, so most attempts give up quickly. */
+    /** The lock timeout for one attempt. Other sessions queue behind a waiting ALTER TABLE, so most attempts give up quickly. */
     private String lockTimeout(String script, int attempt) {
         if (script.equals(SchemaReader.SLOT_SCRIPT)) {
             // Slot creation blocks no other session, and a retry would wait for newer transactions.

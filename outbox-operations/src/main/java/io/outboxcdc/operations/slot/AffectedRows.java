@@ -17,7 +17,10 @@ import java.util.List;
  */
 final class AffectedRows {
 
-    /** Recent duplicates and dead letters are not {@code absent}, and are listed for the plan and the verification. */
+    /**
+     * Lists the events that are absent from Kafka. Recent duplicates and dead letters are listed too, with {@code absent} false,
+     * for the plan and the verification.
+     */
     private static final String CREATE = """
             DROP TABLE IF EXISTS pg_temp.affected;
             CREATE TEMPORARY TABLE affected AS
@@ -31,14 +34,17 @@ final class AffectedRows {
             WHERE absent OR recent AND (records > 1 OR letter_xact IS NOT NULL);
             ANALYZE affected""";
 
-    /** A repair gives a row later times than those by which it is ordered, so this misses no follower. */
+    /**
+     * Adds the later events of each aggregate that has a gap. It misses none, because a repair can only move a row's times
+     * forward.
+     */
     private static final String FOLLOWERS = """
             INSERT INTO affected SELECT id, false FROM %s AS event
             JOIN (SELECT coalesce(aggregate_type, '') AS type, coalesce(aggregate_id, '') AS key, min(least(committed, written)) AS first
                 FROM %s GROUP BY 1, 2) AS gap ON (type, key) = (coalesce(aggregate_type, ''), coalesce(aggregate_id, ''))
             WHERE own AND (greatest(committed, written) < first) IS NOT TRUE""";
 
-    /** {@link RemovedRecords} takes it as evidence of how far delivery had come. */
+    /** Adds the newest delivered event, from which {@link RemovedRecords} learns how far delivery had come. */
     private static final String NEWEST_DELIVERED = """
             INSERT INTO affected SELECT id, false FROM %s AS event
             WHERE own AND replays = 0 AND %s AND NOT EXISTS (SELECT FROM affected WHERE id = event.id)
@@ -55,13 +61,13 @@ final class AffectedRows {
     }
 
     /**
-     * Lists the rows, and returns the checkpoints before all absent ones. An older row may have a record that was not read, as after
-     * an UPDATE, or verified followers that must be replayed with it.
+     * Lists the affected rows, and returns the checkpoints that precede all absent rows. Later checkpoints are unsafe: a row from
+     * before one may have a record that was not read, as after an UPDATE, or later verified events that must be replayed with it.
      */
     Checkpoints find(Checkpoints used) throws SQLException {
         String recent = used.isEmpty() ? "true" : used.precede("xact");
         Sql.execute(connection, CREATE.formatted(recent, RowSurvey.TABLE, PublishedIdTable.TABLE));
-        // Ids cannot select these rows.
+        // Treat all rows as affected if ids cannot identify them, because they are NULL or may overlap between tables.
         all = tables.stream().filter(table -> !table.hasUuids()).count() > 1
                 || Sql.isTrue(connection, "EXISTS (SELECT FROM affected WHERE id IS NULL)");
         if (all) {

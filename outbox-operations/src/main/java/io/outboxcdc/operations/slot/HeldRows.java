@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Divides undelivered events between a recovery and the connector's holds. The recovery deletes the offset by which the task would
- * settle its last steps, so they are settled here, from that offset and from what Kafka has.
+ * Divides undelivered events between a recovery and the connector's holds. A starting task uses its offset to finalize or undo
+ * its latest hold changes (steps). A recovery deletes that offset, so this class settles them first, from the offset and from
+ * what Kafka has.
  */
 final class HeldRows {
 
@@ -24,13 +25,19 @@ final class HeldRows {
                 SELECT event_id FROM %1$s JOIN %3$s ON id = event_id
                 WHERE slot_name = %2$s AND delivered AND in_kafka AND removed_step IS NOT NULL GROUP BY 1)""";
 
-    /** An earlier event of the aggregate may be missing from Kafka, so these are replayed after it. */
+    /**
+     * Deletes the holds that no stored offset covers, so that their events are replayed. An earlier event of their aggregate may
+     * be missing from Kafka, and must come first.
+     */
     private static final String UNCOMMITTED = """
             DELETE FROM %s AS entry USING %s AS reader
             WHERE entry.slot_name = ? AND reader.slot_name = entry.slot_name AND added_step > committed_step AND place = added_step
               AND event_id IN (SELECT id FROM %s)""";
 
-    /** As the task does at its start, unless the database has lost or undone steps that the offset covers. */
+    /**
+     * Finalizes the hold changes (steps) that the offset covers, as a starting task does, unless the database has lost or undone
+     * some of them.
+     */
     private static final String COMMIT = """
             WITH reader AS (
                 UPDATE %s SET committed_step = step FROM (VALUES (?::bigint, ?::bigint)) AS stored (step, writes)
@@ -38,7 +45,10 @@ final class HeldRows {
                 RETURNING slot_name, step)
             DELETE FROM %s AS entry USING reader WHERE entry.slot_name = reader.slot_name AND removed_step <= step""";
 
-    /** A lost event would wait after the later ones that are held, so their hold is rebuilt, provided that all still have rows. */
+    /**
+     * Removes the holds that follow a lost event, so that the replay rebuilds them after it. The lost event would otherwise be
+     * queued after its successors. It applies only if all held events still have rows.
+     */
     private static final String AFTER_LOST_EVENT = """
             WITH entry AS (SELECT event_id AS id, aggregate_id FROM %1$s WHERE slot_name = %2$s),
             event AS (
@@ -50,7 +60,10 @@ final class HeldRows {
 
     private HeldRows() {}
 
-    /** The task records its committed steps up to a second late. Replaying those would duplicate their dead letters. */
+    /**
+     * Finalizes the hold changes that the stored offset covers. The task records its committed steps up to a second late.
+     * Replaying those would duplicate their dead letters.
+     */
     static void commitStoredSteps(Connection connection, RecoveryTarget target) throws SQLException {
         List<TableId> outboxes = target.scope().tables().routed(connection);
         if (!target.scope().tables().pipeline().holdsAggregates()

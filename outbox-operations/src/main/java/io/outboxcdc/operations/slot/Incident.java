@@ -77,7 +77,7 @@ public final class Incident {
         }
     }
 
-    /** The last of these is the one in use. */
+    /** The usable checkpoints. The comparison starts from the last one. */
     public Checkpoints checkpoints() {
         return verified.checkpoints();
     }
@@ -104,7 +104,7 @@ public final class Incident {
         return topicsRead;
     }
 
-    /** Call it once the connector has stopped and the slot exists. */
+    /** Adds the rows that were committed since the first scan. Call it once the connector has stopped and the slot exists. */
     void addNewRows() throws SQLException, InterruptedException {
         survey.addNewRows();
         if (!same(searched, topicsOfRows()) || !findAffectedRows()) {
@@ -116,7 +116,10 @@ public final class Incident {
         return affected;
     }
 
-    /** After a failover, the slot can hold verified rows, whose records were not read. */
+    /**
+     * Counts the queued rows that the audit has verified as delivered. Their records were not read, but after a failover the slot
+     * can contain them.
+     */
     void accountForVerified(ReplayQueue queue) throws SQLException {
         PublishedIdTable.addDelivered(
                 connection, queue, "NOT " + verified.lacks("row_xact") + " AND " + affected.omit(queue));

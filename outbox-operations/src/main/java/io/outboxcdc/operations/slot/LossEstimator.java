@@ -23,7 +23,7 @@ public final class LossEstimator {
 
     private static final int MAX_CHANGES = 100_000;
     private static final String TIMEOUT = "60s";
-    /** A missing publication, text that cannot be converted, and a missing WAL file. Other errors may pass. */
+    /** The SQLSTATEs of permanent errors: a missing publication, text that cannot be converted, and a missing WAL file. */
     private static final Set<String> PERMANENT = Set.of("42704", "22021", "22P05", "58P01");
 
     private static final String QUERY_CANCELED = "57014";
@@ -57,11 +57,14 @@ public final class LossEstimator {
                 AND substring(data FROM 11 FOR octet_length(convert_to(?, 'UTF8')) + 1) = convert_to(?, 'UTF8') || '\\000'::bytea
             """.formatted(COMMITTED_AFTER);
 
-    /** For a recreation without a replay. */
+    /** The loss when a slot is recreated without a replay. */
     private static final Loss DURING_RECREATION =
             new Loss(0, Optional.empty(), "commits during the recreation are skipped");
 
-    /** The slot does not hold these events, and any replay releases their rows to retention. */
+    /**
+     * The loss when an earlier replay is still pending. The slot does not contain those events, and any replay would release
+     * their rows to retention.
+     */
     private static final Loss REPLAY_PENDING =
             new Loss(0, Optional.empty(), "a replay is pending from an earlier failure");
 

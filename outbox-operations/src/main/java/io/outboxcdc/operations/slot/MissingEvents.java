@@ -34,7 +34,10 @@ record MissingEvents(
         Optional<RemovedRecords> removed,
         Optional<Incident> incident,
         Pipeline pipeline) {
-    /** A transaction id that seems to be in the future is two billion transactions old. */
+    /**
+     * Also selects the rows from a given transaction on. A transaction id that seems to be in the future is two billion
+     * transactions old.
+     */
     private static final String OR_OPEN_SINCE =
             " OR age(event.xmin) >= 0 AND pg_current_xact_id()::text::bigint - age(event.xmin) >= ";
 
@@ -52,7 +55,7 @@ record MissingEvents(
         return Shard.of(slot).filter() + " AND (" + order.since(since) + OR_OPEN_SINCE + oldestOpen + ")";
     }
 
-    /** So that the verification includes the rows that writers added during the replay. */
+    /** Marks the queued rows as affected, so that the verification includes those that writers added during the replay. */
     void noteReplayed(ReplayQueue queue) throws SQLException {
         if (incident.isPresent()) {
             incident.get().affected().add(queue);
@@ -69,7 +72,7 @@ record MissingEvents(
         HeldRows.removeFrom(queue, connection, slot, tables);
         HoldTables holds =
                 HoldTables.of(connection, tables.stream().map(MappedTable::id).toList()::contains, false);
-        // A letter whose hold was lost is replayed, so that it holds its followers again.
+        // A dead letter whose hold was lost is replayed, so that it holds its aggregate's later events again.
         PublishedIdTable.markLetters(
                 queue,
                 pipeline.holdsAggregates() && !holds.isEmpty()

@@ -12,7 +12,10 @@ import java.util.Optional;
  * and only an operator can tell which.
  */
 public record OlderRows(long count, Instant registeredAt) {
-    /** A row with a recorded origin was reinserted on purpose, by a repair that may precede the registration. */
+    /**
+     * The SQL condition for such a row. A row with a recorded origin was reinserted on purpose, by a repair that may precede the
+     * registration.
+     */
     private static final String OLDER = "restored IS NOT TRUE AND committed < %s AND NOT EXISTS (SELECT FROM "
             + PublishedIdTable.TABLE + " WHERE id = %s.id)";
 

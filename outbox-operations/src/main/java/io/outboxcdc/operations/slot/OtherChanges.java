@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 record OtherChanges(Pipeline pipeline) {
     private static final int MAX_NAMES = 20;
 
-    /** Without {@code publish_via_partition_root}, the view lists an outbox's partitions. */
+    /** Lists the other published tables. Without {@code publish_via_partition_root}, the view lists an outbox's partitions. */
     private static final String PUBLISHED = """
             SELECT schemaname, tablename FROM pg_publication_tables
             JOIN pg_namespace n ON nspname = schemaname JOIN pg_class c ON (relnamespace, relname) = (n.oid, tablename)
@@ -44,7 +44,10 @@ record OtherChanges(Pipeline pipeline) {
                         + ", whose skipped changes cannot be replayed");
     }
 
-    /** False for the table that the heartbeat writes, since the next heartbeat replaces a skipped one. */
+    /**
+     * Whether the connector captures the table. The heartbeat's table does not count, since the next heartbeat replaces a skipped
+     * one.
+     */
     boolean captures(TableId table) {
         String writes = "(?is).*\\b(insert\\s+into|update)\\s+(%s\\.)?%s[\\s(].*"
                 .formatted(Pattern.quote(table.schema()), Pattern.quote(table.name()));

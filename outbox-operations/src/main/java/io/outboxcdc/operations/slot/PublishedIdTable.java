@@ -30,18 +30,22 @@ import java.util.function.Predicate;
 /** The ids of events that Kafka has, in a table of the database session: there may be more than the heap holds. */
 final class PublishedIdTable {
 
-    /** For queries. {@code delivered} is false for a dead letter or a filtered event, and NULL for an event that is only known to be in the slot. */
+    /**
+     * The table's name, for queries. {@code delivered} is false for a dead letter or a filtered event, and NULL for an event that
+     * is only known to be in the slot.
+     */
     static final String TABLE = "pg_temp.arrived";
 
     /** A query for the ids of the dead letters, including those before a checkpoint. */
     static final String LETTER_IDS = "SELECT id FROM " + TABLE + " WHERE in_kafka AND NOT delivered";
 
-    /** Between the clocks of databases, workers and brokers. */
+    /** The tolerated difference between the clocks of databases, workers and brokers. */
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
     /**
-     * Events after a gap in their aggregate stay queued, so that the newest comes last. A redrive or replay that has not
-     * arrived stays, but is not a gap. An id that several rows share is a gap, because its records cannot be attributed.
+     * Selects the queued events that need no replay. Events after a gap in their aggregate stay queued, so that the newest comes
+     * last. A redrive or replay that has not arrived stays, but is not a gap. An id that several rows share is a gap, because its
+     * records cannot be attributed.
      */
     private static final String DELIVERED = """
             id IN (
@@ -57,7 +61,10 @@ final class PublishedIdTable {
                 WHERE delivered AND NOT after_gap)
             """;
 
-    /** Only if the letter is of this very row: one that was redriven or corrected since has another transaction. */
+    /**
+     * The condition that a dead letter belongs to this version of the row. A row that was redriven or corrected since has another
+     * transaction id.
+     */
     private static final String IS_LETTER = """
             refusal IS NULL AND NOT ambiguous_id
                 AND (id, row_xact::text) IN (SELECT id, letter_xact FROM pg_temp.arrived WHERE NOT delivered)
@@ -79,7 +86,7 @@ final class PublishedIdTable {
                 since.isPresent() ? log.since(log.ranges(), since.get().minus(CLOCK_SKEW)) : log.ranges();
         Map<TopicPartition, Long> read = new HashMap<>();
         for (VerifiedHistory.Stretch stretch : stretches) {
-            // Rows that retention keeps for their dead letters can be of any age.
+            // Read the dead-letter topics in full, because the rows that retention keeps for them can be of any age.
             List<Range> parts = ranges.stream()
                     .map(range -> hasLetters(topics, range) ? range : stretch.of(range))
                     .map(range -> range.from(read.getOrDefault(range.partition(), 0L)))
@@ -96,7 +103,7 @@ final class PublishedIdTable {
                 .toList();
     }
 
-    /** For a replay without Kafka. */
+    /** Creates an empty table if none was loaded, for a replay without access to Kafka. */
     static void createIfAbsent(Connection connection) throws SQLException {
         table(connection, record -> false).createIfAbsent();
     }

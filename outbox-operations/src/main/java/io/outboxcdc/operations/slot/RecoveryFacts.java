@@ -14,7 +14,7 @@ import java.util.List;
  */
 public record RecoveryFacts(
         SlotStatus slot, OffsetStatus offset, ConnectorStatus connector, boolean replayPending, String failure) {
-    /** The task can see gaps that the positions do not show. */
+    /** The task's failure codes that indicate a gap. The task can detect gaps that the positions do not show. */
     private static final List<String> GAP_CODES = List.of("OFFSET_GAP", "SLOT_MISSING", "SLOT_LOST");
 
     enum SlotStatus {
@@ -27,12 +27,12 @@ public record RecoveryFacts(
     }
 
     public enum OffsetStatus {
-        /** The slot holds everything after the offset, or without one, everything since its registration. */
+        /** The slot contains everything after the offset or, if there is no offset, everything since its registration. */
         COVERED,
         GAP,
-        /** From before a restore or an asynchronous failover. */
+        /** The offset predates a restore or an asynchronous failover. */
         OTHER_HISTORY,
-        /** Stored with another system identifier. */
+        /** The offset was stored with another system identifier. */
         OTHER_SYSTEM
     }
 
@@ -52,7 +52,8 @@ public record RecoveryFacts(
                 .filter(each -> !each.lost())
                 .map(each -> each.activePid().isPresent() ? SlotStatus.ACTIVE : SlotStatus.IDLE)
                 .orElse(SlotStatus.GONE);
-        // Without a timeline, an offset from before a promotion is not left to the task.
+        // Pass no timeline, so that an offset from before a promotion is evaluated here instead of being left to the
+        // task.
         OffsetCheck check = found.offsetCheck(pipeline, 0);
         OffsetStatus offset;
         if (slot == SlotStatus.ACTIVE && connector == ConnectorStatus.RUNNING) {

@@ -74,7 +74,10 @@ public record RecoveryPlan(
         return concat(refusalsOnceStarted(), republishedHistory());
     }
 
-    /** Duplicates that only a second plan finds were delivered after the incident, and must not leave the connector stopped. */
+    /**
+     * The refusals that still apply after the connector was stopped. Duplicates that only the second plan finds were delivered
+     * after the incident, and must not leave the connector stopped.
+     */
     List<String> refusalsOnceStarted() {
         List<String> refusals = new ArrayList<>(blockers);
         if (!losses.isEmpty() && (options.unattended() || !options.acceptLoss())) {
@@ -90,7 +93,10 @@ public record RecoveryPlan(
         return refusals;
     }
 
-    /** An operator sees these in the plan and confirms them. */
+    /**
+     * Why an unattended recovery must not republish delivered or older events. In a manual recovery, the operator sees them in
+     * the plan and confirms them.
+     */
     private List<String> republishedHistory() {
         if (!options.unattended()
                 || rehearsal.isEmpty()

@@ -62,7 +62,7 @@ public final class RecoveryPlanner {
         return target;
     }
 
-    /** The last of these is the one from which the comparisons so far have started. */
+    /** The usable checkpoints. The comparisons so far have started from the last one. */
     public Checkpoints checkpoints() {
         return incident == null ? Checkpoints.NONE : incident.checkpoints();
     }
@@ -132,7 +132,7 @@ public final class RecoveryPlanner {
                 : new Planned(found, facts, plan, List.of(), Optional.empty());
     }
 
-    /** Decoding takes the slot, so it is left to a task that may be starting. */
+    /** Whether the server fails to decode the slot. The test occupies the slot, so it is skipped while a task may be starting. */
     private boolean isUndecodable(SlotContext found, RecoveryFacts facts) throws SQLException {
         return facts.slot() == SlotStatus.IDLE
                 && facts.connector() != ConnectorStatus.RUNNING
@@ -159,7 +159,8 @@ public final class RecoveryPlanner {
                     .filter(offset ->
                             offset.committed().isPresent() && offset.processed().isPresent())
                     .flatMap(StoredOffset::time);
-            // A connector that holds delivers some events after later ones.
+            // With hold, some events are delivered after later ones, so a delivered event proves nothing about earlier
+            // ones.
             boolean contiguous = !tables.pipeline().holdsAggregates()
                     && facts.deliveryWasContiguous(
                             target.connector().stopsAtGaps(),
@@ -174,7 +175,10 @@ public final class RecoveryPlanner {
                 found, facts, plan.withRehearsal(replay.rehearse(options.start())), topics, Optional.of(replay));
     }
 
-    /** The audit can prove a loss that a later comparison would put down to expiry. It does not record the shard. */
+    /**
+     * Whether the audit has found missing events, which a later comparison might attribute to expiry. False for a shard, because
+     * the audit does not record which shard lost them.
+     */
     private boolean auditFoundLoss() throws SQLException {
         return !Shard.of(target.slot()).isPartial()
                 && AuditReading.read(connection, target.scope().tables().routed(connection), target.slot())

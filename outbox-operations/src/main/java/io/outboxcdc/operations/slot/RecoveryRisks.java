@@ -17,7 +17,7 @@ import java.util.Set;
 
 /** What keeps a recovery from working, and what it may be unable to restore. */
 record RecoveryRisks(Connection connection, Pipeline pipeline) {
-    /** The replay would be misdirected, duplicated or early. A gap in another shard does not affect it. */
+    /** The findings under which a replay would be misdirected, duplicated or early. A gap in another shard does not affect it. */
     private static final Set<String> SHARD_BLOCKERS =
             Set.of("SHARD_NAMES", "SHARD_OVERLAP", "SHARD_COUNT", Checks.CUTOVER_PENDING);
 
@@ -25,7 +25,10 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
             SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END FROM pg_class, aclexplode(relacl)
             WHERE oid = ?::regclass AND privilege_type IN ('DELETE', 'TRUNCATE') AND grantee <> relowner""";
 
-    /** A recreated slot is a failover slot, unless the old one was not. */
+    /**
+     * Selects the inactive standby slots that a failover slot waits for. A recreated slot is a failover slot, unless the old one
+     * was not.
+     */
     private static final String UNAVAILABLE_STANDBYS = """
             SELECT name FROM regexp_split_to_table(lower(current_setting('synchronized_standby_slots', true)), '[[:space:],"]+') AS name
             WHERE name <> '' AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = name AND active)
@@ -40,7 +43,10 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
                 .toList();
     }
 
-    /** A replay that is not published would release the rows to retention without delivering them. */
+    /**
+     * The problems that prevent a recovery. A replay that is not published would release the rows to retention without delivering
+     * them.
+     */
     List<String> blockers(String slot) throws SQLException {
         Catalog catalog = new CatalogReader(connection).read(pipeline);
         boolean inserts = catalog.publication()

@@ -48,7 +48,7 @@ public final class RecoveryService {
         }
     }
 
-    /** Listed every time, because resharding replaces them. */
+    /** Lists the connectors for every check, because resharding replaces them. */
     private List<String> connectors() {
         try {
             List<String> names = pipeline.client().withShards(pipeline.name());

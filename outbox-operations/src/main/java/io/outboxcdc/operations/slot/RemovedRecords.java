@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells rows that never reached Kafka from rows whose records were compacted, have expired, or are hidden by ACLs.
+ * Distinguishes rows that never reached Kafka from rows whose records were compacted, have expired, or are hidden by ACLs.
  *
  * @param cleanup by aggregate type
  * @param offsetTime the commit time in the connector's offset
@@ -32,8 +32,8 @@ public record RemovedRecords(
     }
 
     /**
-     * Only commit timestamps prove an order. The offset's time counts only as far as Kafka has events, because a heartbeat can carry
-     * the worker's clock, and with a margin for the clocks of two servers.
+     * Decides which absent rows were provably delivered. Only commit timestamps prove an order. The offset's time counts only as
+     * far as Kafka has events, because a heartbeat can carry the worker's clock, and with a margin for the clocks of two servers.
      */
     private static final String CLASSIFY = """
             CREATE TEMPORARY TABLE absent ON COMMIT DROP AS

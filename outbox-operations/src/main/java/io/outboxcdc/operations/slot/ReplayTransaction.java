@@ -21,7 +21,10 @@ final class ReplayTransaction {
     private static final int MAX_SLOWER_ROUNDS = 3;
     private static final Duration SHORT_ROUND = Duration.ofMillis(200);
 
-    /** Not for an empty queue: the planner would rescan it for every row while the same statement fills it. */
+    /**
+     * The condition that a row is not queued yet. Do not use it on an empty queue, which the planner would rescan for every row
+     * while the same statement fills it.
+     */
     private static final String NOT_QUEUED =
             " AND NOT EXISTS (SELECT FROM %s AS queued WHERE queued.from_relid = event.tableoid AND queued.place = event.ctid)";
 
@@ -130,7 +133,8 @@ final class ReplayTransaction {
         queue.load(Optional.empty());
         keepsPosition |= held.exceedsQueue(queue, false);
         if (keepsPosition) {
-            // The slot delivers the originals. Only aggregates with a replayed event need their newest event last.
+            // The slot keeps its position and delivers the new rows itself. Reinsert only those whose aggregate has a
+            // replayed event, so that its newest event comes last.
             queue.removeIf("NOT EXISTS " + OF_AGGREGATE);
         }
         // All rounds share one commit, so a later recovery orders their rows by created_at.

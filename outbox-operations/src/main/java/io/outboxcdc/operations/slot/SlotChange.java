@@ -46,7 +46,7 @@ public record SlotChange(
     public record PlannedReplay(
             SlotReplay replay, Instant since, SlotReplay.Rehearsal rehearsal, Optional<List<String>> topics) {}
 
-    /** The operation is a function, because the target of an advance defaults to the stored offset. */
+    /** Plans the operation. It is passed as a function, because the target of an advance defaults to the stored offset. */
     public Plan plan(Optional<Connector> reader, Function<SlotContext, SlotOperation> request) throws SQLException {
         SlotContext found = database().read(reader);
         SlotOperation operation = request.apply(found);
@@ -59,7 +59,7 @@ public record SlotChange(
         return new Plan(found, operation, loss, SlotPreconditions.problems(slot, found, operation, loss));
     }
 
-    /** A separate step, because it reads the outbox and all topics. */
+    /** Plans the replay. This is a separate step, because it reads the outbox and all topics. */
     public PlannedReplay planReplay(Plan plan, Instant since, Optional<RecoveryKafka> kafka, Duration maxWritePause)
             throws SQLException, InterruptedException {
         SlotReplay replay =
@@ -128,7 +128,10 @@ public record SlotChange(
         return database.read(now.connector());
     }
 
-    /** The estimate counts only inserts, and the updates and deletes of another captured table are lost too. */
+    /**
+     * Adds other captured tables to the loss. The estimate counts only inserts, and the updates and deletes of another captured
+     * table are lost too.
+     */
     private Loss withOtherTables(Loss loss) throws SQLException {
         if (tables.connector().isEmpty()) {
             return loss;
@@ -166,7 +169,10 @@ public record SlotChange(
                 cause);
     }
 
-    /** A connector that ran before the replay has an offset that the slot has passed. One that starts after it reads all of the replay. */
+    /**
+     * Checks that the connector did not run too early. A connector that ran before the replay has an offset that the slot has
+     * passed. One that starts after it reads all of the replay.
+     */
     private void checkOffset(SlotDatabase database, Consumer<String> progress) throws SQLException {
         // The slot is read first, because it never passes the offset of a running connector.
         Optional<ReplicationSlot> current = database.read(Optional.empty()).slot();

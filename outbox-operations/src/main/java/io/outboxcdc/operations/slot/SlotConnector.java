@@ -33,7 +33,7 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
         return PostgresOnly.require(Pipeline.of(client.config(name).orElseThrow(this::missing)));
     }
 
-    /** Cheap, unlike reading the offset. */
+    /** Reads the connector's state, which unlike its offset is cheap to read. */
     Status status() {
         JsonNode status = client.status(name).orElseThrow(this::missing);
         if (Set.of("STOPPED", "PAUSED").contains(status.at("/connector/state").asText())) {

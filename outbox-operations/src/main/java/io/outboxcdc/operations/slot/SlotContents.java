@@ -21,7 +21,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The ids of the rows that a slot holds, in the temporary table {@code held}. They find new rows without scanning the outbox. */
 final class SlotContents implements SlotStream.Listener {
-    /** For queries. */
+    /** The table's name, for queries. */
     static final String TABLE = "pg_temp.held";
 
     private static final int BATCH = 10_000;
@@ -30,7 +30,10 @@ final class SlotContents implements SlotStream.Listener {
             INSERT INTO held SELECT %s, raw, (SELECT %s FROM (SELECT decoded.raw::%s AS %s) AS event), xact
             FROM unnest(?::text[], ?::text[]::xid[]) AS decoded (raw, xact)""";
 
-    /** A commit is decoded before its rows are visible, especially while it waits for a synchronous standby. */
+    /**
+     * Waits until the decoded rows are visible. A commit is decoded before its rows are visible, especially while it waits for a
+     * synchronous standby.
+     */
     private static final String AWAIT_VISIBILITY = """
             DO $$ BEGIN
                 WHILE EXISTS (SELECT FROM pg_locks WHERE mode = 'ExclusiveLock' AND transactionid IN (SELECT xact FROM held)) LOOP
@@ -130,7 +133,7 @@ final class SlotContents implements SlotStream.Listener {
         return others.filter(each -> each.captures(table)).isPresent();
     }
 
-    /** Without {@code publish_via_partition_root}, a change names the partition. */
+    /** The outbox that a changed table belongs to. Without {@code publish_via_partition_root}, a change names the partition. */
     private Optional<MappedTable> outboxOf(TableId table) throws SQLException {
         Optional<MappedTable> known = outboxes.get(table);
         if (known != null) {

@@ -61,7 +61,7 @@ public record SlotContext(Server server, Optional<ReplicationSlot> slot, Optiona
             Optional<String> messagePrefix,
             Optional<StoredOffset> offset) {
 
-        /** Debezium's defaults. */
+        /** Debezium's default names. */
         private static final String DEFAULT_SLOT = "debezium";
 
         private static final String DEFAULT_PUBLICATION = "dbz_publication";
@@ -111,7 +111,7 @@ public record SlotContext(Server server, Optional<ReplicationSlot> slot, Optiona
                 .or(() -> server.registration().map(SlotRegistration::publication));
     }
 
-    /** An unknown timeline is 0. */
+    /** Compares the offset with the slot. Pass 0 for an unknown timeline. */
     public OffsetCheck offsetCheck(Pipeline pipeline, int timeline) {
         return new OffsetCheck(
                 connector.map(Connector::name).orElse(""),

@@ -33,7 +33,10 @@ public final class SlotDatabase {
                     AS prepared
             """;
 
-    /** Older scripts have no {@code delivered_at}, so there every logged operation counts. */
+    /**
+     * Whether no connector has delivered since a manual advance or recreation. Older scripts have no {@code delivered_at}, so
+     * there any such operation counts.
+     */
     private static final String NO_GAP_PASSED = """
             SELECT NOT EXISTS (SELECT FROM %s AS log WHERE log.slot_name = registry.slot_name AND action IN ('advance', 'recreate')
                 AND logged_at > registered_at AND logged_at < coalesce((to_jsonb(registry) ->> 'delivered_at')::timestamptz, 'infinity'))
@@ -161,7 +164,7 @@ public final class SlotDatabase {
             advance(advance.to());
             return;
         }
-        // If this role cannot, maintenance notices the missing slot itself.
+        // If this role cannot update the registry, maintenance notices the missing slot itself.
         if (operation instanceof SlotOperation.Recreate || context.server().mayRegister()) {
             registry.markReplayPending();
         }

@@ -15,7 +15,7 @@ public final class SlotPreconditions {
             "without an offset the connector takes a snapshot, which duplicates or skips replayed events."
                     + " Set snapshot.mode=no_data first.";
 
-    /** For a stop or a resume that did not last. */
+    /** The advice for when something else has undone a stop or a resume. */
     static final String RECONCILIATION =
             "The Strimzi operator restores spec.state: running or spec.state: stopped at every reconciliation."
                     + " If it manages the connector, annotate the KafkaConnector with strimzi.io/pause-reconciliation=true for the duration of a recovery.";
@@ -176,7 +176,10 @@ public final class SlotPreconditions {
         }
     }
 
-    /** Without the registry update, retention would treat skipped events as delivered. */
+    /**
+     * Checks that the login may update the slot registry. Without the registry update, retention would treat skipped events as
+     * delivered.
+     */
     private void registry() {
         if (!context.server().mayRegister()) {
             problems.add(
@@ -185,7 +188,10 @@ public final class SlotPreconditions {
         }
     }
 
-    /** A connector whose slot is past its offset fails or silently skips events. */
+    /**
+     * The refusal for an offset that the slot would pass. A connector whose slot is past its offset fails or silently skips
+     * events.
+     */
     private static String staleOffset(SlotContext context, Lsn offset, String why) {
         String connector = context.connector().map(Connector::name).orElse("");
         return "Kafka Connect stores offset " + offset + " for connector " + connector + ", " + why

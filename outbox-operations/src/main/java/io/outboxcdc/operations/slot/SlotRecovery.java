@@ -53,7 +53,7 @@ public final class SlotRecovery {
             HeldRows.commitStoredSteps(planner.connection(), planner.target());
             result = Optional.of(replay(planner.replan()));
         } else if (plan.action() == Action.RESTART) {
-            // Unlike a restart request, this clears the old failure, so the next one is known to be new.
+            // Unlike a restart, stopping and resuming clears the old failure, so the next one is known to be new.
             connector.client().stop(connector.name());
         }
         progress.accept("Resuming connector " + connector.name() + ".");
@@ -138,8 +138,8 @@ public final class SlotRecovery {
     }
 
     /**
-     * A reconciliation can interrupt every attempt of a long unattended recovery. A task that has failed on its old offset has
-     * delivered nothing, so the plan still holds.
+     * Stops the connector again if it was resumed, since Strimzi could otherwise interrupt every attempt of a long unattended
+     * recovery. A task that has failed on its old offset has delivered nothing, so the plan still holds.
      */
     private void keepStopped(RecoveryPlanner.Planned planned) throws SQLException, InterruptedException {
         SlotContext.Connector now = connector.read();

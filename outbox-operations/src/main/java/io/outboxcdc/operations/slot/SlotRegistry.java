@@ -97,7 +97,7 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
         }
     }
 
-    /** Without this, retention assumes that a slot which moved without a reader has skipped events. */
+    /** Records an intended advance. Retention otherwise assumes that a slot which moved without a reader has skipped events. */
     void noteAdvance() throws SQLException {
         for (String table : tables()) {
             if (Sql.isTrue(connection, MAY_NOTE_ADVANCE, table)) {

@@ -34,7 +34,7 @@ public final class SlotReplay {
     private static final String OVER_LIMIT =
             "SELECT count(*) > 0 FROM pg_replication_slots WHERE slot_name = ? AND wal_status IN ('unreserved', 'lost')";
 
-    /** The server takes a moment to notice that the stream has ended. */
+    /** Advances the slot once it is inactive. The server takes a moment to notice that the stream has ended. */
     private static final String ADVANCE = """
             BEGIN
                 WHILE (SELECT active FROM pg_replication_slots WHERE slot_name = %1$s)
@@ -159,7 +159,10 @@ public final class SlotReplay {
         }
     }
 
-    /** The server only closes the stream, and an unchanged rerun would end the same way. */
+    /**
+     * Explains a failure that the WAL limit caused. The server only closes the stream, and an unchanged rerun would fail in the
+     * same way.
+     */
     private SQLException explainLostSlot(SQLException failure, DatabaseAddress address) {
         try (Connection control = RecoverySession.open(address, DIAGNOSIS_TIMEOUT)) {
             if (Sql.isTrue(control, OVER_LIMIT, slot)) {
@@ -208,7 +211,10 @@ public final class SlotReplay {
         return result;
     }
 
-    /** The slot has already changed, so every failure must report an incomplete recovery. */
+    /**
+     * Adds the rows that were committed since the plan. The slot has already changed, so every failure must report an incomplete
+     * recovery.
+     */
     private void addNewRows() throws SQLException {
         try {
             if (incident.isPresent()) {
@@ -222,7 +228,7 @@ public final class SlotReplay {
         }
     }
 
-    /** So that a replay that is rolled back leaves the order intact. */
+    /** Records the rows' original positions, so that a replay that is rolled back leaves their order intact. */
     private void savePositions(Instant since) throws SQLException {
         for (MappedTable table : tables) {
             if (RowOrder.needsCommandNumbers(connection, table)) {
@@ -239,14 +245,14 @@ public final class SlotReplay {
     private Result replay(Instant since, Connection control, SlotStream stream, Consumer<String> progress)
             throws SQLException {
         List<String> referenced = SideEffects.read(connection, tables).referencedTables();
-        // In the order of a writer, which locks its aggregate first.
+        // Lock in the same order as a writer, which locks its aggregate first, to avoid a deadlock.
         List<String> locks = Stream.concat(
                         referenced.stream().map(table -> "LOCK TABLE " + table + " IN EXCLUSIVE MODE"),
                         tables.stream().map(table -> "LOCK TABLE " + table.id().sql() + " IN SHARE ROW EXCLUSIVE MODE"))
                 .toList();
         WritePause pause = WritePause.watch(connection, control, stream, locks, maxWritePause);
         try (pause) {
-            // The replays of two shards would each wait for the other's table lock.
+            // Serialize the replays of different shards, which would otherwise deadlock on the table lock.
             AdvisoryLock.SLOT_REPLAY.acquireForTransaction(connection);
             SlotContents held = new SlotContents(connection, tables, outbox.connector());
             Result result = new ReplayTransaction(connection, missing(since), held, stream, pause, progress)

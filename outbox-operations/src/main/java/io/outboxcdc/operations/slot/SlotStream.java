@@ -25,7 +25,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * Reads a slot without confirming anything, so the slot stays where it is. No connector can attach to it meanwhile.
  */
 final class SlotStream implements AutoCloseable {
-    /** The server sends nothing while it decodes unrelated WAL. */
+    /** How long the stream may be silent. The server sends nothing while it decodes unrelated WAL. */
     private static final Duration SILENCE = Duration.ofMinutes(10);
 
     /** Receives committed changes in commit order. */
@@ -95,7 +95,7 @@ final class SlotStream implements AutoCloseable {
         }
     }
 
-    /** May be called from any thread. An orderly end would first receive the rest of the current transaction. */
+    /** Closes the connection at once, from any thread. An orderly close would first receive the rest of the current transaction. */
     void abort() throws SQLException {
         replication.abort(Runnable::run);
     }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 public final class SlotWatcher {
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
 
-    /** For the statements that scan the outbox. */
+    /** The timeout for the statements that scan the outbox. */
     private static final Duration PLAN_TIMEOUT = Duration.ofMinutes(15);
 
     private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
@@ -105,7 +105,7 @@ public final class SlotWatcher {
     private void recover(RecoveryPlanner planner, SlotDatabase database) throws SQLException, InterruptedException {
         String server = Sql.text(planner.connection(), "SELECT pg_postmaster_start_time()");
         if (planner.target().connector().status().state() != ConnectorStatus.STOPPED) {
-            // The next stop may be an operator's.
+            // Clear the record of our own stop, because the next stop may be an operator's.
             database.recordUnattendedStop(false);
         }
         boolean ownStop = database.hasUnattendedStop()

@@ -23,7 +23,10 @@ final class WritePause implements AutoCloseable {
     /** Less than the default {@code deadlock_timeout}, so that the replay gives way before a writer is aborted. */
     private static final long MULTI_TABLE_LOCK_MILLIS = 500;
 
-    /** Vacuum, concurrent index builds and the creation of a slot hold only weak table locks, and may wait. */
+    /**
+     * Whether a writer has waited too long for the replay. Vacuum, concurrent index builds and the creation of a slot hold only
+     * weak table locks, and may wait.
+     */
     private static final String WRITER_IS_OVERDUE = """
             SELECT EXISTS (SELECT FROM pg_locks AS waiting
                 WHERE CASE WHEN waitstart < clock_timestamp() - ?::interval THEN ?::int = ANY (pg_blocking_pids(pid)) END
@@ -119,7 +122,7 @@ final class WritePause implements AutoCloseable {
                 .anyMatch(since -> System.nanoTime() - since > deadline().toNanos());
     }
 
-    /** Leaves time to notice and to roll back. */
+    /** The time at which to abort. It precedes the limit, which leaves time to notice and to roll back. */
     private Duration deadline() {
         return limit.minusMillis(2 * POLL_MILLIS);
     }

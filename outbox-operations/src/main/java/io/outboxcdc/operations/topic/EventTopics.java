@@ -77,7 +77,10 @@ public record EventTopics(Pattern events, Set<String> deadLetters, Origin origin
         return Destination.matches(deadLetters, topic) || events.matcher(topic).matches();
     }
 
-    /** A transform can put a dead letter into any topic. Events cannot have its header, because the prefix is reserved. */
+    /**
+     * Whether a record is a dead letter. A transform can put a dead letter into any topic. Events cannot have its header, because
+     * the prefix is reserved.
+     */
     public boolean isDeadLetter(ConsumerRecord<?, ?> record) {
         return deadLetters.contains(record.topic()) || record.headers().lastHeader(HeaderText.ERROR_REASON) != null;
     }

@@ -18,7 +18,7 @@ import java.util.Set;
 /** A pipeline's topics, as the audit and the repairs read them. */
 public interface TopicLog extends AutoCloseable {
 
-    /** Also true if the settings are unknown. */
+    /** Whether the topic may be compacted, which is also true if its settings are unknown. */
     static boolean mayCompact(@Nullable Config config) {
         ConfigEntry policy = config == null ? null : config.get(TopicConfig.CLEANUP_POLICY_CONFIG);
         return policy == null || policy.value().contains(TopicConfig.CLEANUP_POLICY_COMPACT);

@@ -30,7 +30,7 @@ final class AbandonedEvents implements FindingSink {
 
     private record Capture(UUID key, long time) {}
 
-    /** Each shard has its own. */
+    /** The times at which the tasks noticed the failover or restore, one per shard. */
     private final LongSummaryStatistics divergedAt;
 
     private final Queue<Capture> newest = new PriorityQueue<>(Comparator.comparingLong(Capture::time));

@@ -32,7 +32,10 @@ import java.util.UUID;
 
 /** Feeds rows and records to the ledger, and passes its findings on with the events' own ids. */
 final class Comparison implements AutoCloseable {
-    /** For a row without a time: older than every other, but still pending while nothing is settled. */
+    /**
+     * Stands in for the time of a row that has none. It is older than every other, yet counts as pending while no row is known to
+     * be delivered.
+     */
     private static final long UNKNOWN_TIME = Long.MIN_VALUE + 1;
 
     private final Reconciliation ledger;
@@ -97,7 +100,7 @@ final class Comparison implements AutoCloseable {
         if (deadLetter && discardedLetters.contains(new DeadLetter(record).fingerprint())) {
             discarded++;
             sink.discarded();
-            // Like a replay, it accounts for the row and is never a fault.
+            // Count this record like a replay: it accounts for its row, and is never a fault.
             ledger.replayed(new Sighting(ids.key(id.orElse("")), position, false, true));
             return;
         }

@@ -14,7 +14,7 @@ import java.util.List;
 /** Partitions that maintenance detached before their events were delivered. Queries of the outbox do not return their rows. */
 final class DetachedPartitions {
 
-    /** An unpartitioned outbox has no listing, whatever the role's privileges. */
+    /** Whether the list of partitions can be read. An unpartitioned outbox has none, whatever the role's privileges. */
     private enum Listing {
         READABLE,
         FORBIDDEN,
@@ -27,7 +27,10 @@ final class DetachedPartitions {
                 WHEN relkind = 'p' AND partitions IS NOT NULL THEN 'FORBIDDEN' ELSE 'NONE' END
             FROM pg_class, to_regclass(?) AS partitions, to_regclass(?) AS slots WHERE oid = to_regclass(?)""";
 
-    /** Rows leave the outbox when detaching begins, before the seal. Only the first reason to keep a partition is recorded, so slots are checked too. */
+    /**
+     * Selects the detached partitions that wait for a slot. Rows leave the outbox when detaching begins, before the seal. Only
+     * the first reason to keep a partition is recorded, so slots are checked too.
+     */
     private static final String WAITING = """
             SELECT partition_name FROM %s
             CROSS JOIN LATERAL to_regclass(format('%%I.%%I', %s, partition_name)) AS relation

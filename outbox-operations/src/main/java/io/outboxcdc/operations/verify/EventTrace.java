@@ -97,7 +97,7 @@ public final class EventTrace implements FindingSink {
         return records;
     }
 
-    /** If several rows have the id, one that is missing decides. */
+    /** The event's status. If several rows have the id, one that is missing decides. */
     public Status status(DeliveryState slot) {
         if (findings.contains(Kind.LOST)) {
             return Status.LOST;

@@ -16,7 +16,7 @@ public interface FindingSink {
     default void restart() {}
 
     /**
-     * Takes one.
+     * Receives a finding.
      *
      * @param id the event's id; {@link Finding#id} is only the ledger's key for it
      * @param place where the event was seen; empty when it was not

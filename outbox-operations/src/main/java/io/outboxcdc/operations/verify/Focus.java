@@ -63,7 +63,10 @@ public record Focus(
         return new Focus(rows, Map.of(), Instant.MIN, notes);
     }
 
-    /** A counter can put a new event before any older one, whereas commit order cannot. */
+    /**
+     * Whether the comparison can start from a checkpoint. It cannot if a counter defines the order, because a counter can put a
+     * new event before any older one.
+     */
     private static boolean applies(Connection connection, VerifyOptions options, List<MappedTable> tables)
             throws SQLException {
         if ((options.eventId().isEmpty() && options.since().isEmpty())
@@ -94,7 +97,10 @@ public record Focus(
                         start.precede("xmin"));
     }
 
-    /** The time counts too, because a replayed row has a new transaction and keeps its earlier records. */
+    /**
+     * The checkpoints before an event's rows. They must precede its creation time too, because a replayed row has a new
+     * transaction id but also earlier records.
+     */
     private static Checkpoints beforeRows(Connection connection, Checkpoints all, List<MappedTable> tables, String id)
             throws SQLException {
         return all.beforeRows(

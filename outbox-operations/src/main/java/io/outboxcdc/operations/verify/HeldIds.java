@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
 /** The events that wait after a dead letter. The slot has passed them, yet they are pending and not lost. */
 final class HeldIds {
 
-    /** Sorted digests: there can be millions. */
+    /** The ids as sorted digests, because there can be millions. */
     private long[] digests = new long[0];
 
     private long seemingLost;
@@ -63,7 +63,7 @@ final class HeldIds {
         return new Finding(Kind.ON_THE_WAY, finding.id(), finding.at(), finding.times());
     }
 
-    /** Counts the findings as they were corrected. */
+    /** A copy of the tally in which held events count as pending, instead of lost or expired. */
     Tally corrected(Tally tally) {
         Map<Kind, Long> found = new HashMap<>(tally.found());
         found.merge(Kind.LOST, -seemingLost, Long::sum);

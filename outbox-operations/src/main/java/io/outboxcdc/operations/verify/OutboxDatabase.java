@@ -45,7 +45,10 @@ public final class OutboxDatabase implements AutoCloseable {
         }
     }
 
-    /** Invalid syntax, a character that jsonb cannot hold, or nesting beyond the server's stack. */
+    /**
+     * The SQLSTATEs of text that is not usable JSON: invalid syntax, a character that jsonb cannot hold, or nesting beyond the
+     * server's stack.
+     */
     private static final Set<String> NO_JSON = Set.of("22P02", "22P05", "54001");
 
     private final Connection connection;
@@ -87,7 +90,7 @@ public final class OutboxDatabase implements AutoCloseable {
             if (!SqlErrors.lacksPrivilege(e)) {
                 throw e;
             }
-            // Reading the rows fails next, and names the GRANT.
+            // Ignore the error: reading the rows fails next, with a message that names the missing GRANT.
             return options.topics();
         }
     }

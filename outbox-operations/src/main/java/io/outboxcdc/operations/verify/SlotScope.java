@@ -46,7 +46,7 @@ record SlotScope(List<String> awaited, List<String> lostShards) {
                 : state;
     }
 
-    /** One event depends only on its own shard. */
+    /** Whether the comparison must wait for this shard. A search for one event depends only on that event's shard. */
     private static boolean isRelevant(Connection connection, Shard shard, VerifyOptions options, RowsRead rows)
             throws SQLException {
         if (!shard.isPartial() || options.eventId().isEmpty() || rows.rows() == 0) {

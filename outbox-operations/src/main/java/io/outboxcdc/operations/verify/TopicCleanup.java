@@ -35,8 +35,8 @@ public record TopicCleanup(Compaction compaction, Optional<Instant> unreadableUn
     }
 
     /**
-     * By aggregate type. Keeps compaction and expiry apart, and includes records that an operator has deleted. A topic that ACLs hide
-     * counts as wholly unreadable.
+     * Reads the cleanup of each aggregate type's topics. It keeps compaction and expiry apart, and includes records that an
+     * operator has deleted. A topic that ACLs hide counts as wholly unreadable.
      */
     public static Map<String, TopicCleanup> read(TopicLog log, EventTopics topics, Map<String, Set<String>> routes)
             throws InterruptedException {
@@ -85,7 +85,7 @@ public record TopicCleanup(Compaction compaction, Optional<Instant> unreadableUn
         return cleanup;
     }
 
-    /** For a record that may be in either topic or partition. */
+    /** Combines two results, for a record that may be in either topic or partition. */
     public TopicCleanup or(TopicCleanup other) {
         return new TopicCleanup(
                 Collections.max(List.of(compaction, other.compaction)),

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** Whether the part of the topics that a {@link WindowComparison} reads would still hold a row's record. */
 final class WindowRetention {
 
-    /** After every time that {@link OutboxColumns#query} returns for a delivered row. */
+    /** A time later than any that {@link OutboxColumns#query} returns for a delivered row. */
     private static final Instant FOREVER = Instant.parse("+10001-01-01T00:00:00Z");
 
     private final Pipeline pipeline;
@@ -55,13 +55,13 @@ final class WindowRetention {
         ofLetters = letterDoubt(log).map(WindowRetention::never).orElseGet(() -> worst(topics.deadLetters()));
     }
 
-    /** For a row that goes to one of these topics, or becomes a dead letter. */
+    /** The retention that applies to a row that goes to one of these topics, or becomes a dead letter. */
     TopicRetention of(Set<String> destination) {
         return byDestination.computeIfAbsent(
                 destination, names -> uniform(worst(names).worse(ofLetters)));
     }
 
-    /** For a row that may have been routed elsewhere or dropped on purpose. */
+    /** The retention that excuses any absence, for a row that may have been routed elsewhere or dropped on purpose. */
     TopicRetention doubted(String reason) {
         return byDoubt.computeIfAbsent(reason, first -> uniform(never(reason)));
     }

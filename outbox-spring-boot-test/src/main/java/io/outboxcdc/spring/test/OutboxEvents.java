@@ -28,7 +28,7 @@ public final class OutboxEvents {
     private final String query;
     private volatile Set<Row> earlier = Set.of();
 
-    /** With the time, because a test may clear the table and write the same event again. */
+    /** An event with its creation time, because a test may clear the table and write the same event again. */
     private record Row(WrittenEvent event, Instant createdAt) {}
 
     OutboxEvents(DataSource dataSource, OutboxProperties properties) {

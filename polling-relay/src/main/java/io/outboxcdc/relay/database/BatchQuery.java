@@ -21,7 +21,10 @@ public final class BatchQuery {
 
     static final int RESULTS_PER_COLUMN = 3;
 
-    /** Truncated to bound memory. Aggregates that share this much of their key wait for each other after a failure. */
+    /**
+     * The aggregate type and id are truncated to bound memory. Aggregates that share this much of their key wait for each other
+     * after a failure.
+     */
     private static final String TYPE = "left(aggregate_type::text, 2000)";
 
     private static final String ID = "left(aggregate_id::text, 2000)";

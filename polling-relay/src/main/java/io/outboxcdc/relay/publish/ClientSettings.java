@@ -38,7 +38,7 @@ public record ClientSettings(Map<String, String> given) {
             ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,
             "10000");
 
-    /** Limits a shard to 256 open batches, each of which also has 128 kB of lz4 blocks. Suits only the default sizes. */
+    /** Limits a shard to 256 open batches, each of which also has 128 kB of lz4 blocks. It applies only with the default sizes. */
     private static final String BUFFER_BYTES = "16777216";
 
     public ClientSettings {

@@ -56,7 +56,7 @@ final class ShardWorker implements Runnable {
         return blockedAggregates;
     }
 
-    /** One failure is routine, for example during a broker restart. */
+    /** Whether the shard keeps failing. One failure is routine, for example during a broker restart. */
     boolean isFailing() {
         return failuresWithoutProgress.get() > 1;
     }

@@ -48,7 +48,7 @@ final class ConnectorConfigs {
         atLeastOnce = read(home, "outbox-connector-at-least-once.json");
     }
 
-    /** Without the names that tell one connector from another. */
+    /** A contender's configuration, without the names that are specific to one connector instance. */
     ObjectNode of(Publisher publisher, Scenario scenario) {
         ObjectNode shipped = (scenario.exactlyOnce() ? exactlyOnce : atLeastOnce).deepCopy();
         if (scenario == Scenario.HELD) {

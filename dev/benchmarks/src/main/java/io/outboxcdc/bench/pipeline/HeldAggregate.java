@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /** Measures the worker's heap before and after many events have queued up after one dead letter, and how fast they are stored. */
 record HeldAggregate(Trial trial, ConnectRest connect, Consumer<String> progress) {
 
-    /** Counting the rows would compete with the worker. */
+    /** Estimates the stored events from their entry numbers. Counting the rows would compete with the worker. */
     private static final String STORED = "SELECT coalesce(max(entry) - min(entry) + 1, 0) FROM outbox_held";
 
     private static final long COUNT_INTERVAL_MILLIS = 2000;

@@ -14,7 +14,7 @@ final class Idle {
             throws SQLException, InterruptedException, IOException {
         trial.receive(trial.backlog(), id -> {}, () -> {});
         double heap = LiveHeap.now(trial);
-        // The compiler is still busy with the startup.
+        // Wait, because the JIT compiler is still busy with the startup.
         Thread.sleep(window.toMillis());
         Duration before = trial.cpu().orElseThrow();
         long start = System.nanoTime();

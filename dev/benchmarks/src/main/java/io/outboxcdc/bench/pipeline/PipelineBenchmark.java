@@ -29,7 +29,10 @@ public final class PipelineBenchmark {
     private static final Set<Scenario.Kind> READING_HEAP =
             Set.of(Scenario.Kind.MEMORY, Scenario.Kind.IDLE, Scenario.Kind.HELD);
 
-    /** The first drains have too few batches to compile the code that runs once for each, and leave new partitions unwritten. */
+    /**
+     * Scenarios that need their own warm-up. The initial drains have too few batches for the JIT compiler to optimize per-batch
+     * code, and do not write these scenarios' partitions.
+     */
     private static final Set<Scenario> WITH_OWN_WARM_UP = Set.of(
             Scenario.LATENCY,
             Scenario.AT_LEAST_ONCE_LATENCY,

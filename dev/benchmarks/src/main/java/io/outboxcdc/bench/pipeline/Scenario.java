@@ -21,12 +21,12 @@ public enum Scenario {
     DRAIN_240B_X1("drain-240b-x1", Kind.DRAIN, 240, 1),
     DRAIN_4KB_X1("drain-4kb-x1", Kind.DRAIN, 4096, 1),
     DRAIN_4KB_X10("drain-4kb-x10", Kind.DRAIN, 4096, 10),
-    /** A drain of its own, because its forced garbage collections would distort the others. */
+    /** A separate drain, because its forced garbage collections would distort the other results. */
     MEMORY("memory", Kind.MEMORY, 4096, 10),
     LATENCY("latency", Kind.LATENCY, 240, 1),
     LATENCY_5000("latency-5000", Kind.LATENCY, 240, 5),
     LATENCY_10("latency-10", Kind.LATENCY, 240, 1),
-    /** After the latency rounds, which compile the code that each heartbeat runs. */
+    /** Runs after the latency rounds, which make the JIT compiler optimize the code that each heartbeat runs. */
     IDLE_20("idle-20", Kind.IDLE, 240, 1),
     IDLE_1("idle-1", Kind.IDLE, 240, 1),
     WRITER("writer", Kind.WRITER, 240, 1),

@@ -89,7 +89,7 @@ final class Testbed {
     void prepare(Scenario scenario, int events) throws SQLException {
         List<Object> shape = List.of(
                 events, scenario.payloadBytes, scenario.rowsPerTransaction, scenario.shape.typePrefix(), scenario.kind);
-        // The other kinds write more events during the trial.
+        // Only a drain can reuse the backlog, because other scenarios write more events during the trial.
         if ((scenario.kind == Scenario.Kind.DRAIN || scenario.kind == Scenario.Kind.MEMORY)
                 && shape.equals(backlogShape)) {
             return;
@@ -127,7 +127,7 @@ final class Testbed {
                 config.put("publication.name", BenchDatabase.shardPublication(i, scenario.shards()));
             }
             database.register(name, config.path("publication.name").asText());
-            // Stopped at first, so that shards start together.
+            // Create the connectors stopped, so that all shards start together.
             connect().createStopped(name, config.toString());
             names.add(name);
         }

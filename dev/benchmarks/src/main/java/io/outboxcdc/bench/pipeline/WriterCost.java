@@ -27,7 +27,7 @@ final class WriterCost {
 
     private WriterCost() {}
 
-    /** Inserts per second, by table. The tables take turns, so that a change in the machine's speed affects both. */
+    /** Measures inserts per second, by table. The tables take turns, so that a change in the machine's speed affects both. */
     static Map<String, Double> measure(BenchDatabase database, int seconds, ExecutorService threads)
             throws SQLException, InterruptedException, ExecutionException {
         database.execute(

@@ -17,7 +17,7 @@ public final class CommitClock {
         events.forEach(event -> sentNanos.put(event, now));
     }
 
-    /** Milliseconds from the commit to the arrival; empty for events of others and for a second arrival. */
+    /** Milliseconds from the commit to the arrival; empty for another writer's event, and for a duplicate. */
     public OptionalLong latencyMillis(ArrivedEvent event) {
         Long sent = event.id().map(sentNanos::remove).orElse(null);
         return sent == null ? OptionalLong.empty() : OptionalLong.of((event.receivedNanos() - sent) / 1_000_000);

@@ -101,7 +101,7 @@ public final class DemoRun {
         return verdictIsClean();
     }
 
-    /** Whether an event has arrived by now; may be asked from any thread. */
+    /** Whether any event has arrived. Thread-safe. */
     public boolean hasSeenAnEvent() {
         return firstEvent.get() != null;
     }

@@ -65,7 +65,7 @@ public final class OrderWriters implements AutoCloseable {
                 .build();
     }
 
-    /** Starts to write; the first failure ends it. */
+    /** Starts the writers, which stop at the first failure. */
     public static OrderWriters start(
             PostgresAddress database, Ledger ledger, CommitClock clock, long events, double transactionsPerSecond) {
         return start(database, ledger, clock, events, transactionsPerSecond, OutagePolicy.FATAL);

@@ -58,7 +58,8 @@ public final class UpCommand implements Callable<Integer> {
             Map<String, StackProcess> parts = parts(stack);
             parts.forEach((name, part) -> out.println(name + "=" + part.pid()));
             out.flush();
-            // A given database outlives the local Kafka, whose records the next audit would miss.
+            // Audit only the embedded database. An existing one outlives the local Kafka, so the next audit would
+            // report its events as missing.
             boolean audit = stack.postgresProcess().isPresent();
             Optional<SlotMonitor> monitor = LocalMonitor.start(stack, arguments.monitorPort(), audit, out, err);
             try {

@@ -207,7 +207,7 @@ public enum AlertRule {
         this.summary = summary;
     }
 
-    /** A broken publication must not hide an inactive slot. */
+    /** The condition that the slot is inactive, even if its state shows a broken publication instead. */
     private static Condition unread() {
         return state(SlotState.INACTIVE).or(state(SlotState.PUBLICATION_BROKEN).and(is(Metric.ACTIVE, 0)));
     }

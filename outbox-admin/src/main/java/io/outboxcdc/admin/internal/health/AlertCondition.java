@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** An alert rule whose condition holds now, and its effect on the verdict. */
 public record AlertCondition(String name, Health health, String summary, Map<String, String> labels) {
 
-    /** Advice, past events, and what the stages report per pipeline. */
+    /** The rules that do not affect the verdict: advice, past events, and conditions that the stages already report per pipeline. */
     private static final Set<AlertRule> IGNORED = EnumSet.of(
             AlertRule.PREFLIGHT,
             AlertRule.DEAD_LETTERS,
@@ -32,7 +32,7 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
             AlertRule.CONNECT_UNREADABLE,
             AlertRule.RELAY_LATE);
 
-    /** Forecasts and escalations, which mean nothing until they have lasted. */
+    /** Forecasts and escalations, which count only once their alert fires. */
     private static final Set<AlertRule> NEED_HISTORY = EnumSet.of(
             AlertRule.DISK_FULL_IN_A_DAY,
             AlertRule.DISK_FULL_IN_HOURS,
@@ -82,7 +82,8 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
                 .map(SlotStatus::observation)
                 .filter(sample -> sample.expected().database().equals(labels.get("database")));
         if (rule == AlertRule.RELAY_VERY_LATE) {
-            // Otherwise the relay is another service's.
+            // A relay's alert counts only if the relay publishes this pipeline. Otherwise it belongs to another
+            // service.
             return samples.allMatch(Observation::isRelayed);
         }
         return samples.filter(sample -> sample.expected().slot().equals(labels.get("slot")))

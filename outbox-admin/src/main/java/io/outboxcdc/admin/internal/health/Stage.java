@@ -35,7 +35,7 @@ public record Stage(String name, Health health, String detail) {
                 .orElseGet(() -> new Stage("Database", FAILING, server.reason().orElse("")));
     }
 
-    /** A stalled connector looks healthy until it has been observed for long enough. */
+    /** The slot's stage. It is unknown until the slot has caught up once, because a stalled connector looks healthy at first. */
     static Stage slot(SlotStatus status) {
         return status.finding().state() == SlotState.OK
                         && status.measures().lag().atLeast()
@@ -149,7 +149,7 @@ public record Stage(String name, Health health, String detail) {
         Stage inbox = counted("Consumers", parked, "parked inbox message");
         String lag = Words.count(lags.stream().mapToLong(GroupLag::records).sum(), "record");
         if (lags.isEmpty() && inbox.health == HEALTHY) {
-            // That no message is parked does not show that a consumer exists.
+            // The absence of parked messages does not prove that a consumer exists.
             return new Stage(inbox.name, NOT_MONITORED, inbox.detail + "; no group observed");
         }
         return lags.isEmpty() ? inbox : new Stage(inbox.name, inbox.health, inbox.detail + "; lag " + lag);

@@ -191,7 +191,7 @@ public final class StatusObserver implements AutoCloseable {
         failures = down || sample.kafka().flatMap(Reading::reason).isPresent() ? failures + 1 : 0;
         if (failures == 0) {
             lastAvailable = sample.now();
-            // Without Connect, only the count reads Kafka.
+            // Without Connect, only a failed count of dead letters reveals a Kafka outage.
             return sample.kafka().isEmpty()
                     && samples >= SAMPLES_PER_STATUS
                     && backlog()

@@ -73,7 +73,7 @@ public record StatusRequest(
                 outbox = outbox(new CatalogReader(connection), pipeline, slots.get(0));
             }
         } catch (SQLException e) {
-            // The database stage reports it.
+            // The database stage reports this failure.
             slots = oneShard
                     ? slots
                     : Shard.of(name).all().stream().map(Shard::slot).toList();
@@ -94,7 +94,7 @@ public record StatusRequest(
         return expected;
     }
 
-    /** The default table counts only for the default slot, or if nothing names another. */
+    /** The slot's outbox table. The default table counts only for the default slot, or if nothing names another. */
     private String outbox(CatalogReader catalog, Optional<Pipeline> pipeline, String slotName) throws SQLException {
         if (pipeline.isEmpty() && Shard.of(slotName).base().equals(DEFAULT)) {
             return DEFAULT;

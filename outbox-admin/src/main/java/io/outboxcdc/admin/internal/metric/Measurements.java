@@ -157,7 +157,7 @@ public final class Measurements {
                 outbox.map(found -> found.aheadRatio().orElse(INFINITE)).orElse(INFINITE));
     }
 
-    /** Shards share one audit, which must not alert once for each. */
+    /** Adds the audit's metrics. Shards share one audit, so only the first reports its findings, and an alert fires once. */
     private void audit(SlotStatus status, Optional<AuditFacts> audit) {
         add(
                 Metric.AUDIT_AGE_SECONDS,

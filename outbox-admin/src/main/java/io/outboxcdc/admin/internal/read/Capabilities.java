@@ -41,7 +41,10 @@ final class Capabilities {
 
     private static final Logger LOG = LoggerFactory.getLogger(Capabilities.class);
 
-    /** Connection loss, rollback, resources, timeouts, and a slot dropped during the query. */
+    /**
+     * The SQLSTATEs of transient errors: connection loss, rollback, insufficient resources, timeouts, and a slot that is dropped
+     * during the query.
+     */
     private static final Pattern TRANSIENT = Pattern.compile("(08|40|53|57)...|55P03|42704");
 
     private final String database;
@@ -79,7 +82,8 @@ final class Capabilities {
             queries.list("SELECT * FROM " + source.from + " LIMIT 1", row -> true);
             return true;
         } catch (SQLException e) {
-            // Without pg_monitor the server also hides facts silently, so that stays an error.
+            // Rethrow transient errors, and any error of a role without pg_monitor, from which the server also hides
+            // facts silently.
             if (e.getSQLState() == null
                     || TRANSIENT.matcher(e.getSQLState()).matches()
                     || queries.list("SELECT WHERE pg_has_role('pg_monitor', 'USAGE')", row -> true)

@@ -169,7 +169,7 @@ public final class ConnectReader {
         }
     }
 
-    /** The current prefix is the one with the highest offset. */
+    /** The {@code topic.prefix} with the highest stored offset, which is taken to be the current one. */
     private static Optional<String> farthest(JsonNode response) {
         return StreamSupport.stream(response.path("offsets").spliterator(), false)
                 .max(Comparator.comparingLong(partition -> offset(partition.path("offset"))

@@ -26,8 +26,8 @@ final class DeadLetters {
     }
 
     /**
-     * A letter counts from when it is read, because its timestamp may be that of an old row. For a letter that predates the
-     * monitor, the highest timestamp so far is a lower bound.
+     * Counts a dead letter at the time when it is read, because its timestamp may be that of an old row. One that predates the
+     * monitor counts at the partition's highest timestamp so far, which is a lower bound for its arrival.
      */
     void add(ConsumerRecord<?, ?> record, List<String> connectors, Instant now) {
         TopicPartition from = new TopicPartition(record.topic(), record.partition());

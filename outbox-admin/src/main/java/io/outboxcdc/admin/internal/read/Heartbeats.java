@@ -18,7 +18,10 @@ final class Heartbeats {
 
     private final Map<String, Instant> newest = new HashMap<>();
 
-    /** The last record counts, not the highest time: a timestamp in the future would hide an outage. */
+    /**
+     * Records a heartbeat. The last record counts instead of the highest time, because a timestamp in the future would hide an
+     * outage.
+     */
     void add(ConsumerRecord<byte[], byte[]> record, List<String> connectors) {
         Instant beat = time(record).orElseGet(() -> Instant.ofEpochMilli(record.timestamp()));
         connectors.forEach(connector -> newest.put(connector, beat));

@@ -150,7 +150,7 @@ public final class KafkaReader implements AutoCloseable {
         return existing;
     }
 
-    /** Topics may be created at their first write, so each sample lists them. */
+    /** Assigns the partitions to read. Topics may be created at their first write, so each sample lists them. */
     private void assign(Consumer<byte[], byte[]> open, List<ConnectorFacts> connectors) {
         Map<TopicPartition, List<String>> wanted = new HashMap<>();
         Set<TopicPartition> ofHeartbeats = new HashSet<>();

@@ -55,7 +55,8 @@ final class OffsetCache {
 
     void put(long nanos, Context context, Optional<StoredOffset> offset, long tookNanos) {
         Response response = new Response(context, offset, nanos, tookNanos);
-        // One response is not enough: the walsender may serve another client that has not moved the slot yet.
+        // The slot stands in for the offset only after both have moved between two responses. Until then, the walsender
+        // may serve another client.
         slotFollowsOffset = last != null
                 && context.hasSameReader(last.context)
                 && response.coversSlot()

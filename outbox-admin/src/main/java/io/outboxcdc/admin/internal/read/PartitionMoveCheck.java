@@ -20,19 +20,25 @@ final class PartitionMoveCheck {
                 UNION ALL SELECT inhrelid FROM tree JOIN pg_inherits ON inhparent = tree.oid)
             """;
 
-    /** Unlike {@code partattrs}, the dependencies include the columns of key expressions. */
+    /**
+     * Selects the partition key's columns from the catalog's dependencies, which unlike {@code partattrs} include the columns of
+     * key expressions.
+     */
     private static final String KEY_COLUMNS = TREE + """
             SELECT DISTINCT attname, typcategory = 'B' FROM tree
             JOIN pg_depend ON classid = 'pg_class'::regclass AND objid = tree.oid AND refobjid = tree.oid AND deptype = 'i'
             JOIN pg_attribute ON attrelid = tree.oid AND attnum = objsubid JOIN pg_type t ON t.oid = atttypid ORDER BY 1""";
 
-    /** Only ranges are added routinely. A list's default partition, or one without siblings, usually keeps its rows. */
+    /**
+     * Selects default partitions beside range partitions, which are added routinely. A list's default partition, or one without
+     * siblings, usually keeps its rows.
+     */
     private static final String DEFAULT_PARTITIONS = TREE + """
             SELECT relname FROM tree JOIN pg_partitioned_table ON partrelid = tree.oid JOIN pg_class c ON c.oid = partdefid
             WHERE partstrat = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = tree.oid AND inhrelid <> partdefid)
             ORDER BY 1""";
 
-    /** The catalog does not show which columns an application updates, so these words of a name stand in for that. */
+    /** Matches column names that suggest a status, because the catalog does not show which columns an application updates. */
     private static final Pattern PROGRESS_WORD = Pattern.compile(
             "status|state|stage|relayed|published|processed|sent|delivered"
                     + "|dispatched|handled|completed|done|archived|deleted|updated|modified|attempts?|retry|retries",

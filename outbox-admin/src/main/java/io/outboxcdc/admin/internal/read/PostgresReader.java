@@ -122,7 +122,7 @@ public final class PostgresReader implements AutoCloseable {
         standbys.forEach(StandbyReader::close);
     }
 
-    /** A table that cannot be read, such as a locked one, keeps its last values. */
+    /** Reads the outboxes' statistics. A table that cannot be read, such as a locked one, keeps its last values. */
     private void readOutboxes(Connection open) {
         for (ExpectedSlot slot : target.slots()) {
             if (publications.isTableFree(slot)) {

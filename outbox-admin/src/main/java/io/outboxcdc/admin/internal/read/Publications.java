@@ -59,7 +59,10 @@ final class Publications {
                 && catalog.tables().stream().noneMatch(CatalogTable::published);
     }
 
-    /** Whether the connector routes other tables instead of the default one. In a shared publication, the slot registry decides. */
+    /**
+     * Whether the default table belongs to another pipeline, because this connector routes other tables. In a shared publication,
+     * the slot registry decides.
+     */
     private static boolean isAnotherPipelinesDefault(
             Connection connection, ExpectedSlot slot, Pipeline pipeline, Catalog catalog) throws SQLException {
         TableId expected = slot.tableId();

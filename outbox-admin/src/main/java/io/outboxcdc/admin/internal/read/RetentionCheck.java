@@ -13,7 +13,10 @@ import java.util.List;
 /** Finds stuck retention, which raises no error while the outbox grows. It skips the tables that the role cannot read. */
 record RetentionCheck(Connection connection, TableId outbox) {
 
-    /** The conditions of {@code outbox_slots_behind}, which only the owner may call, that do not end by themselves. */
+    /**
+     * Finds registered slots that block retention until an operator acts. It repeats conditions of {@code outbox_slots_behind},
+     * which only the owner may call.
+     */
     private static final String REGISTERED_SLOTS = """
             SELECT slot_name, CASE WHEN s.slot_type IS NULL THEN 'does not exist'
                 WHEN s.database IS DISTINCT FROM current_database() THEN 'is not a logical slot of this database'
@@ -21,7 +24,7 @@ record RetentionCheck(Connection connection, TableId outbox) {
                 WHEN to_jsonb(r) ->> 'owes_events' = 'true' THEN 'has a replay pending' ELSE '' END
             FROM %s r LEFT JOIN pg_replication_slots s USING (slot_name) ORDER BY 1""";
 
-    /** Allows for maintenance that runs only daily. */
+    /** The time before which rows should have been removed. It allows for maintenance that runs only daily. */
     private static final String DEADLINE = "(SELECT now() - retention - interval '25 hours' FROM %2$s)";
 
     private static final String OVERDUE_PARTITION =
@@ -32,7 +35,7 @@ record RetentionCheck(Connection connection, TableId outbox) {
     private static final String OVERDUE_ROW = "SELECT 'a row created at ' || created_at FROM %1$s WHERE created_at < "
             + DEADLINE + " ORDER BY created_at LIMIT 1";
 
-    /** Without the index, finding the oldest row would scan the table. */
+    /** Whether the oldest row can be found cheaply. Without an index, that would scan the table. */
     private static final String OLDEST_ROW_IS_READABLE = """
             SELECT EXISTS (SELECT FROM pg_class c JOIN pg_attribute ON attrelid = c.oid AND attname = 'created_at'
                 JOIN pg_index ON indrelid = c.oid AND indkey[0] = attnum AND indisvalid AND indpred IS NULL
@@ -41,7 +44,7 @@ record RetentionCheck(Connection connection, TableId outbox) {
 
     private record RegisteredSlot(String name, String problem) {}
 
-    /** Faults of {@code slot} and its shards have their own findings and alerts. */
+    /** Returns the findings. It omits faults of {@code slot} and its shards, which have their own findings and alerts. */
     List<Finding> run(String slot) throws SQLException {
         if (!isReadable("slot") || !isReadable("upkeep")) {
             return List.of();

@@ -59,9 +59,9 @@ final class ServerReading {
 
     ServerFacts read(Publications source, Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay)
             throws SQLException {
-        // First, so that a fault is never attributed to the registration that repaired it.
+        // Read the registrations first, so that a fault is never attributed to the registration that repaired it.
         Map<String, SlotRegistration> registered = registered(source);
-        // Before the end of the WAL, so that no slot appears to be past it.
+        // Read the slots before the end of the WAL, so that none appears to be past it.
         List<SlotFacts> rows = slots();
         Wal wal = wal();
         List<OpenWriter> writers = writers();

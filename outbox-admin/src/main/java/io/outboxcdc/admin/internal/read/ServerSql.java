@@ -21,7 +21,10 @@ final class ServerSql {
 
     static final String HEAD = "SELECT h.head::text FROM (" + HEADS + ") h";
 
-    /** A commit must not wait for a standby, because an unavailable standby may be the fault being recorded. */
+    /**
+     * Begins a write transaction. A commit must not wait for a standby, because an unavailable standby may be the fault being
+     * recorded.
+     */
     static final String BEGIN_TO_WRITE = "SET TRANSACTION READ WRITE; SET LOCAL synchronous_commit = local";
 
     static final String KEEP_EVENTS = "SELECT %s(?::name, ?::pg_lsn, ?::pg_lsn)";
@@ -58,7 +61,7 @@ final class ServerSql {
                 AND w.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = t.name[1]))
             """;
 
-    /** Row counts are estimates. Waits briefly for a locked table. */
+    /** Reads the outbox's size. Row counts are estimates. Waits briefly for a locked table. */
     static final String OUTBOX = """
             WITH tables AS (
                 SELECT c.oid, c.relname, c.relkind, pg_get_expr(c.relpartbound, c.oid) AS bounds
@@ -108,7 +111,10 @@ final class ServerSql {
             WHERE s.relname LIKE '%_shard' ORDER BY readable DESC, 1, 2
             """;
 
-    /** Transactional, because the commit flushes the message, and the walsender reads only flushed WAL. */
+    /**
+     * Emits a heartbeat message. It is transactional, because the commit flushes the message, and the walsender reads only
+     * flushed WAL.
+     */
     static final String HEARTBEAT = "SELECT pg_logical_emit_message(true, 'heartbeat', '')";
 
     /** On a standby, the slots that would survive a promotion. */
@@ -154,7 +160,8 @@ final class ServerSql {
 
     /** All slots. Spill files are listed only for those in the parameter, because a concurrent drop fails the listing. */
     static String slots(Capabilities server) {
-        // A crash resets the counters. It also ends the connection, whose start stands in for the reset time.
+        // A crash resets the slot's counters and ends this connection, so the connection's start time can stand in for
+        // the reset time.
         String session = "(SELECT backend_start AS stats_reset FROM pg_stat_activity WHERE pid = pg_backend_pid())";
         String noCounters = "(SELECT NULL::name AS slot_name, 0 AS spill_bytes, 0 AS total_txns, now() AS stats_reset)";
         return """

@@ -29,7 +29,8 @@ public final class SlotRegistrations {
         if (!catalog.isReadable(registry)) {
             return Optional.empty();
         }
-        // Before the row, which a recovery completes before it releases the lock.
+        // Check the recovery lock before reading the slot's row, because a recovery updates the row before it releases
+        // the lock.
         boolean recovering = new Queries(connection)
                 .first(RECOVERING, row -> true, AdvisoryLock.slotRecovery(slot).name())
                 .isPresent();

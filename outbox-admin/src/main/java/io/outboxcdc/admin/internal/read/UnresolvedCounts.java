@@ -97,17 +97,17 @@ public final class UnresolvedCounts implements AutoCloseable {
         return all;
     }
 
-    /** By slot and reason. */
+    /** The unresolved dead letters, by slot and reason. */
     public Map<String, Map<String, Long>> letters() {
         return Map.copyOf(letters);
     }
 
-    /** By slot, which is empty for a database that has only a relay. */
+    /** The held aggregates, by slot. The slot's name is empty for a database that has only a relay. */
     public Map<String, HeldCount> held() {
         return Map.copyOf(held);
     }
 
-    /** Empty until it was read. */
+    /** The number of parked messages; empty until the first read. */
     public OptionalLong parked() {
         return parked;
     }
@@ -139,7 +139,8 @@ public final class UnresolvedCounts implements AutoCloseable {
     }
 
     private void read(Map<String, PublicationFacts> bySlot) {
-        // Before the parked messages: once those are counted, the verdict can become healthy.
+        // Count held aggregates first, because the verdict can become healthy as soon as the parked messages are
+        // counted.
         countHeld(bySlot);
         Reading<ParkedMessages> messages = connection.attempt(ParkedMessages::read);
         messages.value().ifPresent(found -> {
@@ -269,7 +270,8 @@ public final class UnresolvedCounts implements AutoCloseable {
             return Reading.known(
                     byReason.values().stream().mapToLong(Long::longValue).sum());
         } catch (KafkaException e) {
-            // The class stays the same between attempts; messages contain times.
+            // Report only the exception's class. Its message contains times, so every attempt would look like a new
+            // problem.
             return Reading.unknown(
                     Objects.requireNonNullElse(e.getCause(), e).getClass().getSimpleName() + " from Kafka");
         }

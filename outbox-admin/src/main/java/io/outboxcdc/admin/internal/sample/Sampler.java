@@ -156,7 +156,10 @@ public final class Sampler {
         return publications;
     }
 
-    /** Until Connect has answered, a publication or table that does not exist may only be a wrong default. */
+    /**
+     * Whether the slot's publication and table names are only assumed. Until Connect has answered, a publication or table that
+     * does not exist may only be a wrong default.
+     */
     private boolean hasUnconfirmedNames(ExpectedSlot slot, ServerFacts server) {
         PublicationFacts found = server.publications().get(slot.slot());
         SlotRegistration registered = server.registered().get(slot.slot());
@@ -246,7 +249,7 @@ public final class Sampler {
                 : cluster.connectors().map(all -> Optional.ofNullable(all.get(reference.name())));
     }
 
-    /** Also present for a missing connector, so that its metrics are exported. */
+    /** A connector's Kafka facts. They are present even if the connector is missing, so that its metrics are exported. */
     static Optional<Reading<KafkaFacts>> kafka(ConnectorRef reference, Map<String, ClusterReading> clusters) {
         return Optional.ofNullable(clusters.get(reference.cluster()))
                 .flatMap(ClusterReading::kafka)

@@ -98,7 +98,10 @@ final class ServerTrack {
         held.add(now.toEpochMilli(), facts.heldBytes());
     }
 
-    /** Registering a slot on a new server acknowledges the change, as after restoring a dump. */
+    /**
+     * Whether a slot was registered after the expected server was last seen. Registering a slot on a new server acknowledges the
+     * change, as after restoring a dump.
+     */
     private boolean isRegisteredSince(ServerFacts facts) {
         return expectedSeen
                 .filter(last -> facts.registered().values().stream()
@@ -106,7 +109,7 @@ final class ServerTrack {
                 .isPresent();
     }
 
-    /** Neither a standby nor a former primary on an older timeline indicates a promotion. */
+    /** Detects a promotion by a new timeline. Neither a standby nor a former primary on an older timeline indicates a promotion. */
     private void trackTimeline(ServerFacts facts, boolean otherServer) {
         if (facts.inRecovery()) {
             return;
@@ -125,7 +128,8 @@ final class ServerTrack {
                 .filter(last ->
                         !facts.inRecovery() && started.isPresent() && !started.equals(Optional.of(facts.started())))
                 .filter(last -> facts.checkpoint().position() < last.value())
-                // Only offsets up to the previous sample count.
+                // Date the restore just after the previous sample, so that only offsets seen until then count as stored
+                // before it.
                 .map(last -> new Promotion(facts.checkpoint(), (now.toEpochMilli() - last.millis() - 1) / MILLIS));
     }
 

@@ -49,7 +49,7 @@ final class SlotTrack {
     private Measures measures = Measures.NONE;
     private Optional<Lsn> sent = Optional.empty();
     private WorkerSettings worker = WorkerSettings.UNKNOWN;
-    /** As last seen: Connect may not answer in the sample that shows a promotion. */
+    /** The last known value, because Connect may not answer in the sample that shows a promotion. */
     private boolean taskChecksContinuity;
 
     /** The publication whose OID the memory tracks: the first that was found. */
@@ -96,7 +96,10 @@ final class SlotTrack {
         return unconfirmed;
     }
 
-    /** Call before adding the first sample after a promotion. Later offsets do not count: the connector may have reconnected first. */
+    /**
+     * Applies a promotion, before its first sample is added. It uses the last offset from before the promotion, because the
+     * connector may have reconnected since.
+     */
     void promoted(Instant now, Promotion promotion) {
         if (taskChecksContinuity) {
             return;

@@ -49,7 +49,7 @@ public record Snapshot(
             Optional<Reading<Map<String, KafkaFacts>>> kafka,
             List<GroupLag> lags) {
 
-        /** Connect reads offsets from Kafka, so any offset proves that it can. */
+        /** Whether Connect can reach Kafka. It reads offsets from there, so any offset is proof. */
         public boolean connectReadsKafka() {
             return reading.value().stream()
                     .flatMap(connectors -> connectors.values().stream())

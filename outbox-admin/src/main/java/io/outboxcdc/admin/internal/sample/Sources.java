@@ -141,7 +141,7 @@ public final class Sources implements AutoCloseable {
     private ClusterReading readBoth(ConnectTarget target, Map<String, SlotPosition> slots) {
         String failure = knownFailures.remove(target.name());
         GroupReader group = groups.get(target.name());
-        // Concurrently, because during a Kafka outage each reader waits for its timeout.
+        // Read concurrently, because during a Kafka outage each reader waits for its timeout.
         CompletableFuture<List<GroupLag>> lags =
                 CompletableFuture.supplyAsync(() -> group == null ? List.of() : group.read(), threads);
         Reading<Map<String, ConnectorFacts>> connectors =

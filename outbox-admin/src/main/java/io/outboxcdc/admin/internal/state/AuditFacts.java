@@ -20,7 +20,10 @@ public record AuditFacts(
 
     public static final int STALE_SECONDS = 300;
 
-    /** Backlogs and long transactions have their own alerts. */
+    /**
+     * How long the audit may wait before it counts as stalled. The limit is long, because backlogs and long transactions have
+     * their own alerts.
+     */
     private static final int MAX_WAIT_SECONDS = 6 * 3600;
 
     public static final String TABLE_FREE = "logical messages have no rows to compare";

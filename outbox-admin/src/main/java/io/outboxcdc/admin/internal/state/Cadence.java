@@ -22,7 +22,7 @@ public record Cadence(Duration heartbeat, Duration offsetFlush) {
     /** Connect's default {@code offset.flush.interval.ms}. Also assumed for a heartbeat interval that a config provider hides. */
     private static final Duration ASSUMED = Duration.ofMinutes(1);
 
-    /** The thresholds already allow for this much. */
+    /** An interval so short that the thresholds already allow for it. */
     private static final Duration NEGLIGIBLE = Duration.ofSeconds(5);
 
     public static Cadence of(Pipeline pipeline, WorkerSettings worker) {
@@ -52,7 +52,10 @@ public record Cadence(Duration heartbeat, Duration offsetFlush) {
         return confirmationInterval().plus(heartbeat);
     }
 
-    /** Connect ignores this worker setting in a connector, where it is often put by mistake, so it can only relax the thresholds. */
+    /**
+     * The flush interval that the connector's configuration declares, if it exceeds the default. Connect ignores this worker
+     * setting there, and it is often set by mistake, so it may only relax the thresholds.
+     */
     public static Optional<Duration> declaredFlush(Pipeline pipeline) {
         return millis(pipeline, FLUSH_SETTING).filter(declared -> declared.compareTo(ASSUMED) > 0);
     }

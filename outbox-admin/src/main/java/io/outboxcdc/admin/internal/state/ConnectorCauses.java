@@ -119,7 +119,7 @@ final class ConnectorCauses {
         return "connector " + name(sample) + " reads slot " + sample.otherSlot().orElse("") + ", not this one";
     }
 
-    /** The prefix of a problem with an unexpected publication. */
+    /** The start of a message, saying that the connector reads another publication than expected; otherwise empty. */
     static String readsAnother(Observation sample, PublicationFacts publication) {
         String expected = sample.expected().publication();
         return publication.name().equals(expected)

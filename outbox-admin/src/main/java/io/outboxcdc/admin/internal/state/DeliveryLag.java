@@ -35,7 +35,10 @@ public final class DeliveryLag {
                 && sample.connectorFacts().map(ConnectorFacts::saysRunning).orElse(true);
     }
 
-    /** A heartbeat proves delivery only with exactly-once. Otherwise heartbeats keep arriving while an event topic is unwritable. */
+    /**
+     * Whether the connector recently stored an offset. A heartbeat proves delivery only with exactly-once. Otherwise heartbeats
+     * keep arriving while an event topic is unwritable.
+     */
     private static boolean storedAnOffsetWithin(Duration limit, Observation sample) {
         boolean recentEvent = sample.storedOffset()
                 .flatMap(StoredOffset::time)

@@ -22,7 +22,10 @@ public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSe
         return new Forecast(slotLost(slot, slotGrowth), diskFull(server, serverGrowth));
     }
 
-    /** Recyclable segments count as free. Empty if {@code max_slot_wal_keep_size} invalidates the slots first. */
+    /**
+     * The time until the WAL volume is full. Recyclable segments count as free. Empty if {@code max_slot_wal_keep_size}
+     * invalidates the slots first.
+     */
     public static OptionalDouble diskFull(ServerFacts server, OptionalDouble growth) {
         OptionalLong free = server.wal().diskFree();
         if (free.isEmpty()

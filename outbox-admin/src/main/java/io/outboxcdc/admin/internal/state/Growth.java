@@ -16,13 +16,16 @@ public final class Growth {
     /** The windows in samples: a minute, five and an hour at one sample in five seconds. */
     private static final long[] WINDOWS = {12, 60, MAX_SAMPLES - 1};
 
-    /** The fraction of a half that samples must span. The shortest always has four of its six intervals. */
+    /**
+     * The fraction of a half window that samples must span. In the shortest window, they always span four of a half's six
+     * intervals.
+     */
     private static final double COVERED = 0.6;
 
     /** The fraction of the growth rate that must persist in the last quarter. */
     private static final double SUSTAINED = 0.25;
 
-    /** The releases that a window must span. After a rise in load, retention takes several to settle. */
+    /** How many releases of WAL a window must span. After a rise in load, retained WAL takes several to settle. */
     private static final int MIN_RELEASES = 8;
 
     private static final double MILLIS = 1000;

@@ -13,7 +13,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
 
     public static final Mismatch NONE = new Mismatch(Optional.empty(), Optional.empty(), false, Optional.empty());
 
-    /** A manual replay leaves no trace, so the report expires. */
+    /** How long skipped WAL is reported. The report must expire, because a manual replay leaves no trace. */
     private static final Duration SKIPPED_REPORTED_FOR = Duration.ofHours(1);
 
     /** A stored offset past the end of the WAL. */
@@ -80,7 +80,10 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
                 gap(sample, before), ahead, isReaderMissing(sample, before), skipped(sample, before, ahead));
     }
 
-    /** Remembered, because the evidence disappears once the WAL passes the offset. Ends when the offset is deleted or rewound. */
+    /**
+     * The WAL that the connector skips. It is remembered, because the evidence disappears once the WAL passes the offset, and
+     * cleared when the offset is deleted or rewound.
+     */
     private static Optional<Skipped> skipped(Observation sample, Mismatch before, Optional<Ahead> ahead) {
         return before.skipped
                 .filter(found -> found.isRecent(sample.now()) || isStopped(sample))
@@ -96,7 +99,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
                 .or(() -> offsetMovedForward(sample));
     }
 
-    /** Offsets can be altered only while the connector is stopped. */
+    /** Detects that an operator moved the offset forward, which is possible only while the connector is stopped. */
     private static Optional<Skipped> offsetMovedForward(Observation sample) {
         Optional<Lsn> written = sample.memory().written();
         Optional<Lsn> slot = sample.slot().flatMap(SlotFacts::confirmed);
@@ -127,7 +130,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
                 : before.gap.filter(found -> !isReplayed(sample, found));
     }
 
-    /** A recovery registers the slot at the position where its replay begins. */
+    /** Whether a recovery has closed the gap. A recovery registers the slot at the position where its replay begins. */
     private static boolean isReplayed(Observation sample, Gap gap) {
         return PendingReplay.registration(sample)
                 .filter(registration ->
@@ -159,7 +162,10 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
         return sample.offsetCheck().flatMap(OffsetCheck::ahead).map(offset -> new Ahead(offset, head.get()));
     }
 
-    /** A Kafka outage stops all tasks, and has its own alert. */
+    /**
+     * Whether a task should be reading the inactive slot. A Kafka outage does not count, because it stops all tasks and has its
+     * own alert.
+     */
     private static boolean isReaderMissing(Observation sample, Mismatch before) {
         Optional<ConnectorFacts> connector = sample.connectorFacts();
         if (connector.isPresent() && !connector.get().state().equals("RUNNING")) {

@@ -72,12 +72,12 @@ public record Observation(
         return kafka.map(reading -> reading.reason().isPresent()).orElse(false) && !connectReadsKafka();
     }
 
-    /** If Kafka is not monitored, an unreadable offset is the only sign of an outage. */
+    /** Whether Kafka is the likely cause. If Kafka is not monitored, an unreadable offset is the only sign of an outage. */
     boolean pointsToKafka() {
         return isKafkaDown() || (kafka.isEmpty() && connectorFacts().isPresent() && !connectReadsKafka());
     }
 
-    /** Connect reads offsets from Kafka, so any result proves that it can. */
+    /** Whether Connect can reach Kafka. It reads offsets from there, so any answer to an offset request is proof. */
     public boolean connectReadsKafka() {
         return connectorFacts()
                 .map(facts -> facts.offset().value().isPresent())

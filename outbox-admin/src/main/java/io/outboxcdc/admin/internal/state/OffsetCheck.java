@@ -23,7 +23,7 @@ public record OffsetCheck(
     /** A server's WAL history. An unknown identifier is empty text, and an unknown timeline 0. */
     public record History(String systemIdentifier, int timeline, Lsn end) {}
 
-    /** The first that applies. */
+    /** The outcome of the comparison. The first constant that applies is chosen. */
     public enum Result {
         OTHER_SYSTEM,
         /** The offset is past the end of the WAL, and no promotion explains that. */
@@ -61,7 +61,7 @@ public record OffsetCheck(
 
     /** The WAL that the slot has passed without evidence of delivery. */
     public Optional<Gap> gap() {
-        // Kafka may have lost any event since the registration.
+        // After data loss in Kafka, the gap starts at the registration, because any later event may be lost.
         Optional<Lsn> lostFrom =
                 registration.filter(SlotRegistration::lostByKafka).map(SlotRegistration::position);
         return rule().filter(rule -> rule.result() == GapRule.Result.GAP)

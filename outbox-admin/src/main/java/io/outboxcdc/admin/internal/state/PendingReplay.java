@@ -48,7 +48,10 @@ public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
                 .map(gap -> new PendingReplay(registered, gap.madeAnew() ? Optional.empty() : Optional.of(gap.slot())));
     }
 
-    /** A table or a publication that was never seen is more likely a wrong name in the monitor's configuration. */
+    /**
+     * Whether a publication that once existed now skips the outbox's rows. A table or a publication that was never seen is more
+     * likely a wrong name in the monitor's configuration.
+     */
     private static boolean isUnpublished(Observation sample) {
         return sample.publication()
                 .filter(facts -> sample.memory().publication().isPresent())

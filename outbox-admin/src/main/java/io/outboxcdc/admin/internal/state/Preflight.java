@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /** Collects the findings that raise the alert {@code OutboxPreflight}. */
 public final class Preflight {
 
-    /** The slot's state and its alerts cover these. */
+    /** The finding codes that the slot's state and its alerts already cover. */
     private static final Set<String> STATES = Set.of("SLOT_MISSING", "SLOT_LOST", "SLOT_ACTIVE", "TABLE_OF_RELAY");
 
     private Preflight() {}

@@ -29,10 +29,10 @@ public record SlotFacts(
         Optional<Walsender> walsender,
         Optional<Decoding> decoding) {
 
-    /** More than a walsender that keeps up has left to send. */
+    /** A backlog larger than a walsender has while it keeps up. */
     private static final long FAR_BEHIND_BYTES = 64L * 1024 * 1024;
 
-    /** PostgreSQL 17 renamed WALRead to WalRead. */
+    /** The wait events of decoding's own disk I/O. PostgreSQL 17 renamed WALRead to WalRead. */
     private static final Pattern DECODING_IO =
             Pattern.compile("Reorder.*|Snapbuild.*|WalRead", Pattern.CASE_INSENSITIVE);
 
@@ -97,7 +97,8 @@ public record SlotFacts(
                 .flatMap(Walsender::sent)
                 .map(sent -> sentBefore.map(sent::isAfter).orElse(false))
                 .orElse(false);
-        // The position stays at the commit record until all rows are filtered, whether or not they were spilled.
+        // The sent position stays at a large transaction's commit record until all its rows are filtered, whether or
+        // not they were spilled.
         boolean atCommit = sentBefore.isPresent()
                 && walsender.filter(Walsender::isBusy).flatMap(Walsender::sent).equals(sentBefore);
         // A walsender that has exited may leave spill files behind.

@@ -7,7 +7,7 @@ package io.outboxcdc.admin.internal.state;
  */
 public record SlotIdentity(String countedSince, long transactions) {
 
-    /** Misses a slot that was replaced before it had decoded anything. */
+    /** Whether the slot was recreated. This cannot be detected if the old slot had decoded nothing. */
     boolean isReplacedBy(SlotIdentity later) {
         return countedSince.equals(later.countedSince) && later.transactions < transactions;
     }

@@ -128,12 +128,12 @@ public record SlotMemory(
                 waits(slot, event -> event.equals("WalSenderWriteData") || event.equals("ClientWrite"))
                         ? writeWaits + 1
                         : 0,
-                // A standby moves its copies itself.
+                // Do not track the position on a standby, which advances its inactive slot copies itself.
                 slot.active() || server.inRecovery() ? Optional.empty() : slot.confirmed(),
                 slot.active() || server.inRecovery()
                         ? Optional.empty()
                         : written.filter(position -> isOf(server, position)).or(() -> Optional.of(server.flushed())),
-                // Recreation takes precedence, because it still shows after a connector has read the slot.
+                // Check for a recreated slot first, because that can be detected even after a connector has read it.
                 recreatedUnregistered(server, slot)
                         .or(() -> advancedWhileInactive(server, slot, newOffset))
                         .map(gap -> mismatch.orElse(Mismatch.NONE).with(gap))
@@ -146,7 +146,7 @@ public record SlotMemory(
                 slot.decoding().map(SlotFacts.Decoding::identity).or(() -> identity));
     }
 
-    /** A stall counts from the client's connection at the earliest. */
+    /** When the stall began, which is never before the client connected. */
     Instant stalledSince() {
         return reader.map(Reader::since)
                 .filter(since -> since.isAfter(progressed))
@@ -211,7 +211,7 @@ public record SlotMemory(
                 .orElse(true);
     }
 
-    /** Only an operator advances an inactive slot. This shows even while Connect is unavailable. */
+    /** Detects a manual advance. Only an operator advances an inactive slot. This shows even while Connect is unavailable. */
     private Optional<Gap> advancedWhileInactive(ServerFacts server, SlotFacts slot, Optional<Lsn> stored) {
         if (slot.active() || server.inRecovery() || unread.isEmpty()) {
             return Optional.empty();
@@ -229,7 +229,10 @@ public record SlotMemory(
                 .map(position -> new Gap(position, delivered));
     }
 
-    /** Debezium recreates a missing slot if it has no offset. The documented procedure also registers the new slot. */
+    /**
+     * Detects a slot that was recreated but not registered, as Debezium does with a missing slot if it has no offset. The
+     * documented procedure registers the new slot.
+     */
     private Optional<Gap> recreatedUnregistered(ServerFacts server, SlotFacts slot) {
         Optional<Lsn> delivered = Stream.of(unread, confirmed, offset)
                 .flatMap(Optional::stream)
@@ -245,7 +248,7 @@ public record SlotMemory(
                         .map(made -> new Gap(made, position, true)));
     }
 
-    /** Recreated between two samples. */
+    /** Whether the slot was recreated between two samples. */
     private boolean isReplacedBy(SlotFacts slot) {
         return identity.flatMap(before ->
                         slot.decoding().map(SlotFacts.Decoding::identity).filter(before::isReplacedBy))

@@ -67,7 +67,7 @@ public record SlotRegistration(
         return GapRule.Kafka.recordedIn(Optional.of(row())) == GapRule.Kafka.LOST;
     }
 
-    /** The position that the slot reached by being read. */
+    /** The position up to which delivery is recorded, or else the slot's position at its registration. */
     public Lsn established() {
         return delivered.filter(recorded -> recorded.isAfter(position)).orElse(position);
     }

@@ -18,7 +18,10 @@ final class WalAllowance {
                 : OptionalLong.of(free.getAsLong() + server.wal().bytes());
     }
 
-    /** Leaves room for {@code max_wal_size}, because slots are invalidated only at checkpoints. Empty if no limit is safe. */
+    /**
+     * The recommended limit. It leaves room for {@code max_wal_size}, because slots are invalidated only at checkpoints. Empty if
+     * no limit is safe.
+     */
     static OptionalLong advised(ServerFacts server) {
         OptionalLong room = room(server);
         if (room.isEmpty()) {
@@ -41,7 +44,7 @@ final class WalAllowance {
                 && limit.getAsLong() + server.settings().maxWalBytes() <= room.getAsLong();
     }
 
-    /** Two statements, because ALTER SYSTEM cannot run in a transaction. */
+    /** The SQL that sets the limit. It is two separate statements, because ALTER SYSTEM cannot run in a transaction. */
     static String statement(long bytes) {
         return "ALTER SYSTEM SET max_slot_wal_keep_size = '" + bytes / MB + "MB', and then SELECT pg_reload_conf()";
     }

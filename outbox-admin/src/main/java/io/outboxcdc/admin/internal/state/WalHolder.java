@@ -10,7 +10,7 @@ import java.util.Optional;
 /** What retains WAL, and the fix. {@code slot} is empty unless the client of a logical slot is the cause. */
 public record WalHolder(Optional<String> slot, String who, String next) {
 
-    /** Largest first. */
+    /** Everything that retains WAL, largest first. */
     public static List<WalHolder> of(ServerFacts server, Duration writerAge) {
         return of(server.holders(), server.writers(), writerAge);
     }

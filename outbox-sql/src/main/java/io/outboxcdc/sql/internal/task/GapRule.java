@@ -21,9 +21,9 @@ public record GapRule(
     /** Whether Kafka has the records that the receipt lists. */
     public enum Kafka {
         INTACT,
-        /** Neither is shown, for example because a topic was deleted. */
+        /** Neither presence nor loss can be shown, for example because a topic was deleted. */
         UNPROVEN,
-        /** It has lost some, or it is another cluster. */
+        /** Kafka has lost some of the records, or it is another cluster. */
         LOST;
 
         /** The last task's finding, for callers that do not ask Kafka. */
@@ -47,7 +47,10 @@ public record GapRule(
         return Set.of("trust_slot", "trust_greater_lsn").contains(keyword(settings, "offset.mismatch.strategy"));
     }
 
-    /** A Debezium without {@code lsn.flush.mode}, which came with 3.4, leaves the driver to confirm keepalives. */
+    /**
+     * Whether the settings let the slot pass the offset. A Debezium without {@code lsn.flush.mode}, which came with 3.4, leaves
+     * the driver to confirm keepalives.
+     */
     public static boolean letsSlotLead(UnaryOperator<String> settings, boolean hasFlushMode) {
         return trustsSlot(settings)
                 || !hasFlushMode

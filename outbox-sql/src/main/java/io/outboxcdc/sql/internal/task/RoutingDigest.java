@@ -12,7 +12,10 @@ public final class RoutingDigest {
     private static final Pattern ROUTING = Pattern.compile(
             "(transforms|predicates)(\\..*)?|.*clude\\.list|skipped\\.operations|header\\.converter.*|exactly\\.once\\.support");
 
-    /** A change makes the audit excuse absent events, so router options that only shape a record are left out, as are secrets. */
+    /**
+     * The settings that the digest omits: secrets, and router options that only shape a record. Any change of the digest makes
+     * the audit excuse absent events.
+     */
     private static final Pattern IGNORED =
             Pattern.compile("transforms\\.[^.]+\\.(max\\.record\\.bytes|topic\\.partitions"
                     + "|(hold|tracing|table\\.fields?\\.additional|table\\.json|table\\.expand)\\..*)"

@@ -23,7 +23,7 @@ public record SlotRow(
         boolean movedOnPurpose,
         Optional<Receipt> receipt) {
 
-    /** Through JSON, columns that older scripts lack read as NULL. */
+    /** Reads the row as JSON, so that columns which older scripts lack are NULL. */
     private static final String READ = """
             SELECT publication_name, registered_lsn - '0/0', registered_at, (j ->> 'owes_events')::boolean,
                 (d ->> 'delivered_lsn')::pg_lsn - '0/0', %s,
@@ -54,7 +54,8 @@ public record SlotRow(
     }
 
     private static SlotRow of(ResultSet row) throws SQLException {
-        // An older plugin updates the position and leaves the receipt of its predecessor.
+        // Ignore a receipt for another position. An older plugin updates the position, but leaves its predecessor's
+        // receipt.
         Optional<Receipt> receipt = row.getString(7) == null || row.getLong(9) != row.getLong(5)
                 ? Optional.empty()
                 : Optional.of(new Receipt(

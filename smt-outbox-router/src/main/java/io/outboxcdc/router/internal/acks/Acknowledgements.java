@@ -35,7 +35,10 @@ final class Acknowledgements {
     private final Set<String> unidentified = new HashSet<>();
     private final Map<String, Reuse> reuses = new HashMap<>();
 
-    /** {@code sequence} counts sends from 1, because a retried batch can be acknowledged after a later one. */
+    /**
+     * Records an acknowledgement. {@code sequence} counts sends from 1, because a retried batch can be acknowledged after a later
+     * one.
+     */
     synchronized void add(long sequence, RecordMetadata record) {
         Partition known = partition(record.topic(), record.partition());
         if (known.end == 0

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 
-/** Asks Kafka. Every request needs only Describe on the topic, which Write implies. */
+/** Reads the state of the partitions from Kafka. Every request needs only Describe on the topic, which Write implies. */
 public final class KafkaLogs implements Logs {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaLogs.class);
@@ -86,7 +86,10 @@ public final class KafkaLogs implements Logs {
         return ends;
     }
 
-    /** Only a consumer can ask where a leader epoch ended. It does so to validate a position, and fetches nothing. */
+    /**
+     * Finds out how much of each partition has survived. Only a consumer can ask where a leader epoch ended. It does so to
+     * validate a position, and fetches nothing.
+     */
     @Override
     public Map<TopicPartition, Long> surviving(Map<TopicPartition, End> earlier, Duration timeout) {
         Map<TopicPartition, Long> surviving = new HashMap<>();

@@ -29,10 +29,10 @@ public final class LossDetector {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration BRIEF_TIMEOUT = Duration.ofMillis(500);
 
-    /** A broker can answer from stale metadata, so bad news counts only when it is repeated after this pause. */
+    /** A broker can answer from stale metadata, so a loss counts only if it is seen again after this pause. */
     private static final Duration SECOND_LOOK = Duration.ofMillis(500);
 
-    /** So that a message names a partition of events rather than of heartbeats. */
+    /** Sorts heartbeat partitions last, so that an error message names an event partition. */
     private static final Comparator<TopicPartition> EVENTS_FIRST =
             Comparator.comparing(partition -> partition.topic().startsWith("__"));
 
@@ -51,7 +51,7 @@ public final class LossDetector {
         this.logs = logs;
     }
 
-    /** Never waits for Kafka. {@code sequence} counts the producer's sends from 1. */
+    /** Records an acknowledgement. Never waits for Kafka. {@code sequence} counts the producer's sends from 1. */
     public void acknowledged(long sequence, RecordMetadata record) {
         if (record.hasOffset()) {
             acknowledgements.add(sequence, record);
@@ -112,7 +112,7 @@ public final class LossDetector {
         return loss;
     }
 
-    /** Sets what {@link #throwIfLost} makes of a loss. */
+    /** Sets the exception that {@link #throwIfLost} throws for a loss. */
     public void failWith(Function<String, ConnectException> taskFailure) {
         failure = taskFailure;
     }
@@ -140,7 +140,7 @@ public final class LossDetector {
         }
     }
 
-    /** Completes the marks for a stopping task, which has little time. */
+    /** Checks Kafka with a short timeout, to complete the marks of a stopping task. */
     public void checkBriefly() {
         if (checking.tryLock()) {
             try {
@@ -171,7 +171,7 @@ public final class LossDetector {
     }
 
     private Comparison compare(Duration timeout) {
-        // Before Kafka is asked, so that its answers cover every mark.
+        // Copy the marks before asking Kafka, so that its answers cover every one of them.
         Map<String, TopicMarks> topics = marks();
         if (topics.isEmpty()) {
             return new Comparison(Set.of(), Optional.empty(), true);
@@ -204,7 +204,7 @@ public final class LossDetector {
                 return new Comparison(deleted, Optional.of(describe(partition, from, expected)), true);
             }
             if (surviving.containsKey(partition)) {
-                // One more than was acknowledged covers the commit marker.
+                // Add one to the acknowledged offset, to include the commit marker.
                 acknowledgements.checked(partition, Math.min(end.offset(), mark.end() + 1), end.epoch());
             }
         }
@@ -212,7 +212,10 @@ public final class LossDetector {
                 deleted, Optional.empty(), ids.size() == topics.size() && surviving.size() == marks.size());
     }
 
-    /** Other producers, such as shards, can refill a truncated partition. Its leader epochs still show the truncation. */
+    /**
+     * Finds truncated partitions. Other producers, such as shards, can refill a truncated partition. Its leader epochs still show
+     * the truncation.
+     */
     private Map<TopicPartition, Long> surviving(
             Map<TopicPartition, Mark> marks, Map<TopicPartition, End> ends, Duration timeout) {
         Map<TopicPartition, Long> surviving = new HashMap<>();

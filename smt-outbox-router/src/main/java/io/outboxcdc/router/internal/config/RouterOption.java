@@ -10,7 +10,7 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
  * The single declaration of the router's options. {@code config()}, startup validation, error messages and the
  * reference page derive from it. Options shared with the stock router have its names and defaults.
  */
-@SuppressWarnings("ImmutableEnumChecker") // Kinds are immutable; the annotation to say so would be a dependency.
+@SuppressWarnings("ImmutableEnumChecker") // the kinds are immutable; @Immutable would need a dependency
 public enum RouterOption {
     TABLES(
             "table.include.list",

@@ -96,7 +96,10 @@ final class CheckedStream {
         return all;
     }
 
-    /** What may be confirmed to the slot. Until this stream stores an offset, Kafka can hold one of an abandoned history. */
+    /**
+     * The offset that may be confirmed to the slot. Only this stream's offsets count, because until it stores one, Kafka can have
+     * one from an abandoned timeline.
+     */
     synchronized Map<String, ?> confirmable(Map<String, ?> stored) {
         if (!verified) {
             return Map.of();

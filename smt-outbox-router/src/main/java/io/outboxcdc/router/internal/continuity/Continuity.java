@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /**
  * Decides where reading skips no event. An LSN means something only within one server history, so the offset is used only as far
- * as the server bears it out. In doubt a duplicate is better than a gap. Changes nothing.
+ * as the server confirms it. In doubt a duplicate is better than a gap. Changes nothing.
  *
  * @param stored empty if Connect has no offset
  * @param slotMayLead whether the settings let the slot pass the offset
@@ -105,7 +105,7 @@ record Continuity(
     }
 
     private Decision withoutOffset(long slot) {
-        // Where the task cannot record its position, an earlier reader is the likely cause.
+        // If tasks cannot record their position, a slot that has moved was most likely read by an earlier task.
         GapRule rule = rule(slot, 0, (slotMayLead || !server.recordable()) && server.decoded());
         return rule.result() == GapRule.Result.GAP ? gap(rule) : startAt(slot, Optional.empty());
     }

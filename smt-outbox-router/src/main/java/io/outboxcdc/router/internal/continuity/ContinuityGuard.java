@@ -55,13 +55,16 @@ public final class ContinuityGuard {
     public record Start(
             Map<String, ?> offset, boolean established, Map<String, ?> stored, long position, boolean skipsAhead) {}
 
-    /** To be called before the first start. Without a detector, the task's receipts prove nothing about Kafka. */
+    /**
+     * Sets the detector for data loss in Kafka. To be called before the first start. Without a detector, the task's receipts
+     * prove nothing about Kafka.
+     */
     public void deliverTo(Optional<LossDetector> kafka, boolean transactional) {
         detector = kafka;
         exactlyOnce = transactional;
     }
 
-    /** Keeps the reconnect that follows a snapshot from taking another. */
+    /** The configuration for Debezium. After a snapshot it disables snapshots, so that the reconnect does not take another. */
     public Configuration effective(Configuration config) {
         return snapshotTaken() ? config.edit().with("snapshot.mode", "no_data").build() : config;
     }
@@ -184,7 +187,10 @@ public final class ContinuityGuard {
                 .orElse(Map.of());
     }
 
-    /** Call it before the slot is released: an inactive slot that is past its recorded position looks advanced. */
+    /**
+     * Records the delivered position. Call it before the slot is released: an inactive slot that is past its recorded position
+     * looks advanced.
+     */
     public void recordPosition() {
         stream.ifPresent(CheckedStream::recordPosition);
     }
@@ -204,7 +210,7 @@ public final class ContinuityGuard {
             snapshot.finish();
             throw new RetriableException("The snapshot is complete. Reconnecting to stream from the slot's position.");
         }
-        // On an idle database no record tells that the stream has started.
+        // On an idle database no record shows that streaming has started, so ask the server.
         if (polled.isEmpty() && Math.abs(System.nanoTime() - checkedNanos) > SNAPSHOT_CHECK_NANOS) {
             snapshotQueued = stream.orElseThrow().isStreaming();
             checkedNanos = System.nanoTime();

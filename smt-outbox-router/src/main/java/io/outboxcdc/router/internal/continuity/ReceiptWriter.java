@@ -24,7 +24,7 @@ final class ReceiptWriter {
     private static final long FIRST_CHECK_SECONDS = 1;
     private static final long INTERVAL_SECONDS = 5;
 
-    /** Without the marks of heartbeats, so that an idle pipeline writes nothing. */
+    /** What a receipt records. It omits the heartbeat topic's offsets, so that an idle pipeline writes nothing. */
     private record Content(
             long position, Map<String, ?> offset, Map<String, TopicMarks> marks, Optional<String> loss) {}
 
@@ -116,7 +116,8 @@ final class ReceiptWriter {
 
     private void writeIfChanged(Content content) {
         String server = check.server().startedAt();
-        // Where a failover cannot be ruled out, only the position of the start is safe to repeat.
+        // If the server cannot be identified, a failover may have happened, so only the start position is safe to
+        // record.
         boolean unsafe = server.isEmpty() && !content.offset.isEmpty() && content.loss.isEmpty();
         if (!isWritable() || unsafe || written.equals(Optional.of(content))) {
             return;

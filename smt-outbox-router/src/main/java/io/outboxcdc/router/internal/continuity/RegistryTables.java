@@ -16,7 +16,10 @@ record RegistryTables(List<Names> outboxes) {
     /** Names are quoted and qualified. {@code log} is empty if the role cannot read it, and {@code writable} lists the columns that it may update. */
     record Names(String slots, Optional<String> log, String keepEvents, List<String> writable) {}
 
-    /** Only what the outbox's owner owns: the connector's role must not run another role's code. */
+    /**
+     * Finds the registry's objects. They must belong to the outbox's owner, because the connector's role must not run another
+     * role's code.
+     */
     private static final String FIND = """
             SELECT nspname, o.relname, format('%I.%I', nspname, r.relname),
                 CASE WHEN has_any_column_privilege(l.oid, 'SELECT') THEN format('%I.%I', nspname, l.relname) END,
@@ -35,7 +38,10 @@ record RegistryTables(List<Names> outboxes) {
     private static final String DELIVERED =
             "UPDATE %s SET delivered_lsn = ?::pg_lsn, delivered_at = clock_timestamp() WHERE slot_name = ? RETURNING 1";
 
-    /** After its first write, a stream replaces only its own receipt: a frozen task can wake after its successor, or after a recovery. */
+    /**
+     * Writes the receipt. After its first write, a stream replaces only its own receipt: a frozen task can wake after its
+     * successor, or after a recovery.
+     */
     private static final String RECEIPT = """
             UPDATE %s SET delivered_lsn = ?::pg_lsn, delivered_at = clock_timestamp(), receipt = mine FROM (SELECT ?::jsonb) given (mine)
             WHERE slot_name = ? AND (? OR receipt -> 'stream' = mine -> 'stream' AND receipt -> 'loss' IS NULL AND delivered_at > registered_at)
@@ -75,7 +81,7 @@ record RegistryTables(List<Names> outboxes) {
         return outboxes.stream().anyMatch(names -> names.writable().contains("receipt"));
     }
 
-    /** Keeps the evidence in the database, where it survives a deleted offset and is rewound by a restore. */
+    /** Records the delivered position in the database, where it survives a deleted offset and is rewound by a restore. */
     void recordDelivered(Session session, String slot, long position, String receipt, boolean first)
             throws SQLException {
         prepareWrite(session);
@@ -118,7 +124,10 @@ record RegistryTables(List<Names> outboxes) {
         }
     }
 
-    /** Delivery must not wait for a synchronous standby or a lock. A CDC role is often read-only by default. */
+    /**
+     * Prepares the session for a write. Delivery must not wait for a synchronous standby or a lock. A CDC role is often read-only
+     * by default.
+     */
     private static void prepareWrite(Session session) throws SQLException {
         session.one("""
                 SELECT set_config('synchronous_commit', 'local', false), set_config('lock_timeout', '2s', false),

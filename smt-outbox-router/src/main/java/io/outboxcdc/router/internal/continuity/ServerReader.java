@@ -25,7 +25,7 @@ record ServerReader(Session session) {
     /** Needs a replication session. */
     ServerSnapshot read(String slotName, RegistryTables registry) throws SQLException {
         Optional<Slot> slot = releasedSlot(slotName);
-        // Before the timeline, which a promotion in between would change.
+        // Check for a standby before reading the timeline, which a promotion between the two queries would change.
         boolean standby = session.one("SELECT pg_is_in_recovery()", row -> row.getBoolean(1));
         long now = session.one("SELECT (extract(epoch FROM now()) * 1000000)::bigint", row -> row.getLong(1));
         return session.one(
@@ -60,7 +60,7 @@ record ServerReader(Session session) {
         return slot;
     }
 
-    /** Tells a connector from a session that advances or checks the slot. */
+    /** Whether a connector is streaming the slot, as opposed to a session that only advances or checks it. */
     boolean isStreaming(String slot) throws SQLException {
         return session.ifAllowed(
                         "SELECT FROM pg_replication_slots JOIN pg_stat_replication ON pid = active_pid"
@@ -76,7 +76,7 @@ record ServerReader(Session session) {
                 .orElse("");
     }
 
-    /** Whether this role has opened a replication connection since then. It outlives an error that releases the slot. */
+    /** Whether this role has opened a replication connection since then. That connection survives an error that releases the slot. */
     boolean hasWalSenderSince(long micros) throws SQLException {
         return session.ifAllowed("""
                 SELECT EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'walsender' AND usename = session_user

@@ -17,25 +17,25 @@ public record Session(Connection jdbc) implements AutoCloseable {
 
     static final String NAME = "Outbox continuity check";
 
-    /** Connection, resources and shutdown. */
+    /** The SQLSTATEs of an outage: connection errors, insufficient resources and shutdown. */
     private static final Pattern OUTAGE = Pattern.compile("(08|53|57)...");
 
     public static Session plain(StreamSettings settings) throws SQLException {
         return open(settings.jdbc().edit());
     }
 
-    /** Takes replication commands as well as SQL. */
+    /** Opens a session that accepts replication commands as well as SQL. */
     static Session replication(StreamSettings settings) throws SQLException {
         return open(settings.jdbc().edit().with("replication", "database").with("preferQueryMode", "simple"));
     }
 
-    /** Gives up within the five seconds that Connect allows a task for stopping. */
+    /** Opens a session that times out within the five seconds that Connect allows a task for stopping. */
     static Session impatient(StreamSettings settings) throws SQLException {
         return open(settings.jdbc().edit().with("loginTimeout", 3).with("socketTimeout", 3));
     }
 
     private static Session open(Configuration.Builder settings) throws SQLException {
-        // Without database.initial.statements, which write to the WAL.
+        // Skip database.initial.statements, which write to the WAL.
         return new Session(new PostgresConnection(JdbcConfiguration.adapt(settings.build()), NAME).connection(false));
     }
 

@@ -41,12 +41,15 @@ final class SkippedRange {
         }
     }
 
-    /** Equal LSNs alone prove nothing: a restored server under the same load repeats them. */
+    /**
+     * Whether the range ends at the offset, by position and commit time. Equal LSNs alone prove nothing, because a restored
+     * server under the same load repeats them.
+     */
     boolean endsAtOffset() {
         return reached == offset.commit() && lastCommit <= offset.commitMicros();
     }
 
-    /** Whether it holds a transaction that cannot have been delivered, because it is newer than the offset. */
+    /** Whether the range has a transaction that is newer than the offset, and so cannot have been delivered. */
     boolean hasLaterCommit() {
         return latestCommit > offset.commitMicros() + COMMIT_SKEW_MICROS;
     }

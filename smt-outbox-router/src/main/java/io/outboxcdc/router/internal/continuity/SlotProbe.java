@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Reads a slot without confirming anything; the connection is good for nothing else afterwards. It speaks the copy protocol
- * because the driver's replication stream can confirm positions by itself.
+ * Reads a slot without confirming anything; the connection cannot be reused afterwards. It uses the copy protocol because the
+ * driver's replication stream can confirm positions by itself.
  */
 final class SlotProbe implements SlotOutline {
 

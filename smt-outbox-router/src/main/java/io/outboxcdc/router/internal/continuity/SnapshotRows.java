@@ -19,7 +19,7 @@ import java.util.UUID;
  */
 final class SnapshotRows {
 
-    /** Further rows are delivered twice. The slot holds the newest rows, which tend to come last. */
+    /** The number of rows to remember. Further rows are delivered twice. The slot holds the newest rows, which tend to come last. */
     private static final int MAX_ROWS = 100_000;
 
     private final Schema schema;

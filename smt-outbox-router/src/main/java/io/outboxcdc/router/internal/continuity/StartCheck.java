@@ -31,7 +31,8 @@ record StartCheck(
         try (Session session = Session.replication(settings)) {
             RegistryTables registry = RegistryTables.find(session, settings);
             ServerSnapshot server = new ServerReader(session).read(settings.slot(), registry);
-            // After the slot: a predecessor stores an offset before it confirms it.
+            // Read the offset after the slot. An earlier task stores an offset before it confirms it, so this order
+            // shows no false gap.
             Map<String, ?> stored = offset.get();
             KafkaEvidence kafka = KafkaEvidence.read(
                     detector, server.registration().flatMap(SlotRow::receipt), new OffsetLabels(stored));
@@ -70,7 +71,8 @@ record StartCheck(
             detector.ifPresent(LossDetector::reset);
         }
         if (probed) {
-            // Debezium would wait for slot.retry.delay.ms.
+            // Wait until the check's session has released the slot. Debezium would otherwise find it busy, and wait for
+            // slot.retry.delay.ms.
             try (Session session = Session.plain(settings)) {
                 new ServerReader(session).releasedSlot(settings.slot());
             }

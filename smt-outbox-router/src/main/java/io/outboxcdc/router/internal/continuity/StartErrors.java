@@ -10,10 +10,10 @@ import java.util.stream.Stream;
 /** Debezium opens several connections to start, and retries only if the first fails. During a failover any of them can. */
 public final class StartErrors {
 
-    /** A lost connection, a shutdown, or no free connection. */
+    /** The SQLSTATEs of a lost connection, a shutdown, or no free connection. */
     private static final Pattern DISCONNECTED = Pattern.compile("0800[0136]|57P0[123]|53300");
 
-    /** NOLOGIN or pg_hba.conf. Once the task has connected, that means maintenance rather than a wrong setting. */
+    /** A login refused by NOLOGIN or pg_hba.conf. Once the task has connected, that means maintenance rather than a wrong setting. */
     private static final String LOCKED_OUT = "28000";
 
     private static final int MAX_CAUSES = 20;

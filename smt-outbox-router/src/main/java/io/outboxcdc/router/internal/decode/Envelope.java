@@ -38,7 +38,10 @@ public final class Envelope {
     private volatile @Nullable OutboxTable outbox;
     private volatile @Nullable Outdated outdated;
 
-    /** How to read rows that predate a configured column. A row after {@code lsn} that still lacks it has another cause. */
+    /**
+     * How to read rows that predate a configured column. It applies only up to {@code lsn}, because later rows should have the
+     * column.
+     */
     private record Outdated(OutboxTable table, long lsn) {}
 
     /** Whether records of this schema are row changes. Like the stock router, it decides by the schema's name. */

@@ -28,7 +28,7 @@ public final class SignalTables {
         if (configured != null) {
             return configured.stream().anyMatch(table.toString()::equalsIgnoreCase);
         }
-        // Debezium's own task registers only after its snapshot.
+        // Guess by name and columns, because Debezium's own task reveals its configuration only after its snapshot.
         return table.table().toLowerCase(Locale.ROOT).contains("signal")
                 && rows.fields().stream().map(Field::name).toList().equals(USUAL_COLUMNS);
     }

@@ -12,7 +12,7 @@ final class BrokerDefects {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerDefects.class);
 
-    /** Brokers do not report their release, only the metadata levels that they support. */
+    /** The metadata level of Kafka 4.3. Brokers do not report their release, only the metadata levels that they support. */
     private static final int METADATA_4_3 = 30;
 
     private static final int METADATA_4_4 = 33;

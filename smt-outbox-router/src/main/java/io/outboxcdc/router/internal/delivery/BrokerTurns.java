@@ -14,14 +14,20 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class BrokerTurns {
 
-    /** A commit takes a round trip and one replicated write. A turn takes one more such write, and has to beat the backoff. */
+    /**
+     * The commit latency up to which writing to brokers in turn is faster than the backoff. A commit takes a round trip and one
+     * replicated write, and each turn takes one more such write.
+     */
     private static final long MAX_COMMIT_NANOS = Duration.ofMillis(12).toNanos();
 
     private static final long STEP_NANOS = Duration.ofMillis(1).toNanos();
 
     private volatile boolean brokersCollide;
 
-    /** Follows the median, so that one slow commit changes nothing. Like {@link #completing}, only for the task's thread. */
+    /**
+     * An estimate of the median commit time, so that one slow commit changes nothing. Like {@link #completing}, only for the
+     * task's thread.
+     */
     private long commitNanos = MAX_COMMIT_NANOS;
 
     private boolean completing;
@@ -36,7 +42,7 @@ final class BrokerTurns {
                     .get("transaction.version");
             cluster(admin.describeCluster().nodes().get().size(), version == null ? 0 : version.maxVersionLevel());
         } catch (ExecutionException e) {
-            // Only latency depends on it.
+            // Ignore the failure, because only latency depends on the answer.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -57,7 +63,10 @@ final class BrokerTurns {
         return brokersCollide && commitNanos < MAX_COMMIT_NANOS;
     }
 
-    /** Kafka writes a transaction's markers after it has answered the commit. Events that arrive meanwhile join the next poll. */
+    /**
+     * Waits for the previous transaction to complete. Kafka writes a transaction's markers after it has answered the commit.
+     * Events that arrive meanwhile join the next poll.
+     */
     void awaitMarkers() {
         if (completing && areQuicker()) {
             LockSupport.parkNanos(commitNanos);

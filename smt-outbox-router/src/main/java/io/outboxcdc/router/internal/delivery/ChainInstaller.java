@@ -132,7 +132,10 @@ final class ChainInstaller {
         }
     }
 
-    /** The constructor without a predicate has other parameters in each version of Connect. */
+    /**
+     * Wraps a transform in a stage of the same class as {@code model}. The constructor without a predicate has other parameters
+     * in each version of Connect.
+     */
     private static Object stageLike(Object model, Object transform) throws ReflectiveOperationException {
         Constructor<?> constructor = Stream.of(model.getClass().getDeclaredConstructors())
                 .min(Comparator.comparingInt(Constructor::getParameterCount))

@@ -37,7 +37,10 @@ public final class DisabledSafeguards {
         }
     }
 
-    /** A view, because every record has an offset and Connect reads only the last of a batch. */
+    /**
+     * Adds the list to an offset. The result is a view, because every record has an offset and Connect reads only the last of a
+     * batch.
+     */
     public Map<String, ?> labelled(Map<String, ?> offset) {
         String names = label;
         if (names.isEmpty()) {

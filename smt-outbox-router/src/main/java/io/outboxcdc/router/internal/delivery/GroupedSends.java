@@ -93,7 +93,10 @@ final class GroupedSends {
         throwIfFailed();
     }
 
-    /** For a timer, because a task that pauses, stops or waits does not poll. The task's next call throws any failure. */
+    /**
+     * Sends the collected records from a timer, because a task that pauses, stops or waits does not poll. The task's next call
+     * throws any failure.
+     */
     synchronized void releaseIfIdle() {
         if (!growing) {
             sendAll(Optional.empty());
@@ -113,7 +116,8 @@ final class GroupedSends {
             List<List<TopicPartition>> plan = plan(inTurnsBefore);
             for (int round = 0; round < plan.size() && failure == null; round++) {
                 if (round > 0) {
-                    // Also frees the buffer. A send that blocks on it would wait for linger.ms.
+                    // Flushing between rounds also frees the buffer. A send that blocked on a full buffer would wait
+                    // for linger.ms.
                     rounds.ifPresent(SendRounds::finishRound);
                 }
                 plan.get(round).forEach(this::sendGroup);

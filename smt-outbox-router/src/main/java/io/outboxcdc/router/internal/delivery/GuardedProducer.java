@@ -29,7 +29,10 @@ final class GuardedProducer {
 
     private static final int LONGEST_ID = 64;
 
-    /** Any other method, which a later Kafka may add, could end a transaction and is guarded like a commit. */
+    /**
+     * The producer methods that cannot commit. Any other, which a later Kafka may add, could end a transaction and is guarded
+     * like a commit.
+     */
     private static final Set<String> NEVER_COMMIT = Set.of(
             "initTransactions",
             "beginTransaction",
@@ -178,7 +181,7 @@ final class GuardedProducer {
 
     private Future<RecordMetadata> dispatch(ProducerRecord<byte[], byte[]> record, Callback callback) {
         PendingWrites.Counter write = pending.start(record.topic());
-        // A lost offset shows by itself, at the next start.
+        // Offset records are not tracked, because the next start detects a lost offset anyway.
         LossDetector detector = isOffset(record) ? null : losses;
         long sequence = sends.incrementAndGet();
         try {
@@ -209,7 +212,7 @@ final class GuardedProducer {
         try {
             producer.flush();
             throwIfStalled();
-            // These records would overtake the lost ones.
+            // Do not commit if Kafka has lost earlier records, which this transaction would overtake.
             Optional.ofNullable(losses).ifPresent(LossDetector::throwIfLost);
             acks.ifPresent(this::correctOffsets);
             long start = System.nanoTime();

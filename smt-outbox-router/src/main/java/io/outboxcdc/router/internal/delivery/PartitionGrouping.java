@@ -53,7 +53,7 @@ final class PartitionGrouping {
             return never();
         }
         long batchBytes = Math.max(1, producer.getInt(ProducerConfig.BATCH_SIZE_CONFIG));
-        // One batch is left for the offset.
+        // Reserve one batch for the offset record.
         long inBuffer = Math.max(1, producer.getLong(ProducerConfig.BUFFER_MEMORY_CONFIG) / batchBytes - 1);
         long inHeap = HEAP_BYTES / (batchBytes + COMPRESSOR_BYTES);
         return new PartitionGrouping(
@@ -77,7 +77,7 @@ final class PartitionGrouping {
         return maxBatches() != NEVER;
     }
 
-    /** A busy partition has one batch in flight while the next one fills. */
+    /** Whether the partitions could exhaust the buffer. A busy partition needs two batches: one in flight, and one that fills. */
     boolean isNeeded() {
         return partitions > maxBatches() / 2;
     }

@@ -25,7 +25,10 @@ record SendRounds(Producer<byte[], byte[]> producer, PendingWrites pending) {
         return rounds;
     }
 
-    /** The offset's broker comes last, even without events, because the offset is sent with the last round. */
+    /**
+     * Groups the partitions by broker. The offset's broker comes last, even without events, because the offset is sent with the
+     * last round.
+     */
     List<List<TopicPartition>> byBroker(List<TopicPartition> partitions, ProducerRecord<byte[], byte[]> offset) {
         Map<Integer, List<TopicPartition>> brokers = new LinkedHashMap<>();
         for (TopicPartition partition : partitions) {

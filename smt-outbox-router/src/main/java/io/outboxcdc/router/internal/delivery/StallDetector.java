@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Tells a write that will never complete from a broker outage, which the producer has to wait out. Counts checks instead of time, so
- * that a worker which was suspended does not blame Kafka. Not thread-safe.
+ * Distinguishes a write that will never complete from a broker outage, which the producer has to wait out. Counts checks instead
+ * of time, so that a worker which was suspended does not blame Kafka. Not thread-safe.
  */
 final class StallDetector {
 
@@ -42,7 +42,8 @@ final class StallDetector {
 
     Optional<DeliveryException> check() {
         Set<String> stalled = pending.stalled();
-        // All topics: a transaction waits until the previous one has ended in each of its partitions.
+        // Check all topics, not only the stalled ones: a transaction waits until the previous one has ended in each of
+        // its partitions.
         TopicHealth health = stalled.isEmpty() ? new TopicHealth(Set.of(), true) : kafka.apply(pending.topics());
         outageChecks = health.available() ? 0 : outageChecks + 1;
         if (outageChecks % CHECKS_BETWEEN_WARNINGS == 1) {

@@ -22,14 +22,17 @@ public final class StreamErrors {
     private static final Duration PATIENCE = TaskCode.STREAM_FAILED.failsAfter().orElseThrow();
     private static final int MIN_ATTEMPTS = 3;
 
-    /** SQLSTATEs that pass: connection, read-only server, login, rollback, resources, object in use, lock and shutdown. */
+    /**
+     * The SQLSTATEs of transient errors: connection, read-only server, login, rollback, resources, object in use, lock and
+     * shutdown.
+     */
     private static final Pattern OUTAGE = Pattern.compile("(08|25|28|40|53|57)...|55006|55P03");
 
     /** A standby that awaits promotion shares SQLSTATE 55000 with an unusable slot. */
     private static final Pattern STANDBY =
             Pattern.compile("recovery is in progress|during recovery|being synchronized from the primary");
 
-    /** So does a database that is closed for maintenance. */
+    /** A database that is closed for maintenance also has SQLSTATE 55000. */
     private static final String CLOSED = "not currently accepting connections";
 
     /** Debezium reports this only after {@code slot.max.retries} attempts of its own. */
@@ -61,7 +64,7 @@ public final class StreamErrors {
     /** To be called before each connection attempt. */
     public void connecting() {
         connectNanos = nanoTime.getAsLong();
-        // A long backoff is no sign of recovery.
+        // Do not count the backoff as time without an error, or a long one would look like a recovery.
         lastNanos = connectNanos;
     }
 

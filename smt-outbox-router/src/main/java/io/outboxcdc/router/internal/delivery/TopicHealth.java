@@ -66,7 +66,10 @@ record TopicHealth(Set<String> missing, boolean available) {
         }
     }
 
-    /** A replica that has left the ISR delays no write, unless the ISR is now below its minimum. */
+    /**
+     * Whether the partitions accept writes. A replica that has left the ISR delays no write, unless the ISR is now below its
+     * minimum.
+     */
     private static boolean acceptWrites(Admin admin, Map<String, Integer> fewestInSync)
             throws ExecutionException, InterruptedException {
         for (Map.Entry<String, Integer> topic : fewestInSync.entrySet()) {

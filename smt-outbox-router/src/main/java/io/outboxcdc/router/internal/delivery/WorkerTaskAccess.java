@@ -38,7 +38,8 @@ record WorkerTaskAccess(Object workerTask) {
     }
 
     void replaceProducer(Producer<byte[], byte[]> producer) throws ReflectiveOperationException {
-        // Connect reports a failed offset write in preference to the failed commit, so that has to give the cause too.
+        // Replace the offset store's producer too. Connect reports a failed offset write in preference to the failed
+        // commit, so that error must also name the cause.
         if (transactionalOffsetsTopic().isPresent()) {
             Object store = ((Optional<?>) read(workerTask, "offsetStore", "connectorStore"))
                     .orElseThrow(IllegalStateException::new);
@@ -52,8 +53,9 @@ record WorkerTaskAccess(Object workerTask) {
     }
 
     /**
-     * Resolves every member now, so that a missing one shows at the start. The wait first commits the records that were sent, as
-     * Connect does for a paused task: their transaction would otherwise time out and fail the task.
+     * Creates the wait for an outage. It resolves Connect's private members now, so that a missing one is noticed at startup. The
+     * wait first commits the records that were sent, as Connect does for a paused task: their transaction would otherwise time
+     * out and fail the task.
      */
     OutageWait outageWait(boolean transactional) throws ReflectiveOperationException {
         CountDownLatch stopRequested = (CountDownLatch) read(workerTask, "stopRequestedLatch");

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 /** Reads a table's current columns with the connector's credentials. Used only for rows that do not fit the router's options. */
 record ColumnCatalog(StreamSettings settings, Map<String, String> config, DatabaseRetry retry) {
 
-    /** PostgreSQL 14 has no column lists, and only 18 can publish a generated column. */
+    /**
+     * Selects a table's columns, and which of them are published. PostgreSQL 14 has no column lists, and only 18 can publish a
+     * generated column.
+     */
     private static final String COLUMNS = """
             SELECT array_agg(attname::text),
                 coalesce(array_agg(attname::text) FILTER (WHERE coalesce(listed @> to_jsonb(attname::text), true)

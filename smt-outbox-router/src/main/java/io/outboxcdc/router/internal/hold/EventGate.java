@@ -59,7 +59,10 @@ public class EventGate {
                         + " Change the class, or use dead-letter or fail."));
     }
 
-    /** Connect applies the router again after a failed send. A record that already holds its aggregate must stay a letter. */
+    /**
+     * The dead letter that this record has already become, if any. Connect applies the router again after a failed send, and a
+     * record that already holds its aggregate must remain a dead letter.
+     */
     public Optional<Verdict.DeadLetter> earlierVerdict(ConnectRecord<?> record) {
         return Optional.empty();
     }

@@ -31,8 +31,8 @@ final class HeldAggregates {
     }
 
     /**
-     * Every event with a held key passes through the ledger, because it may be a redrive with another type. Unless its own
-     * aggregate is held, it is due at once.
+     * Registers a waiting event. Every event with a held key passes through the ledger, because it may be a redrive with a
+     * corrected type. Unless its own aggregate is held, it can be released at once.
      */
     void addFollower(Aggregate aggregate) {
         List<String> held = types.getOrDefault(aggregate.key(), List.of());

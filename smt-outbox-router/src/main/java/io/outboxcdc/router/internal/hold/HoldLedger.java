@@ -13,8 +13,9 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * The queues of held events. Each change records its step and destroys nothing, so that it can be undone. Methods that return keys
- * return those that may now have followers to release.
+ * The queues of held events: each key's dead letters, and the later events (followers) that wait for them. Each change records
+ * its sequence number (step) and destroys nothing, so that it can be undone. Methods that return keys return those that may now
+ * have followers to release.
  */
 final class HoldLedger {
 
@@ -34,14 +35,17 @@ final class HoldLedger {
             SELECT slot_name, hold_key, ?, aggregate_id, event_id, source_lsn, place, removed_step, ?, NULL, NULL
             FROM {held} WHERE slot_name = {slot} AND removed_step = ?""";
 
-    /** OFFSET 0 makes the planner use the small indexes, and not one that lists every follower of the key. */
+    /**
+     * Selects the dead letters. OFFSET 0 makes the planner use the small indexes, and not one that lists every follower of the
+     * key.
+     */
     private static final String LETTERS = """
             WITH letter AS MATERIALIZED (
                 SELECT * FROM (SELECT * FROM {held} WHERE hold_key = ANY (?::uuid[]) AND reason IS NOT NULL OFFSET 0) AS of_key
                 WHERE slot_name = {slot} AND removed_step IS NULL)
             """;
 
-    /** A follower with the id of a letter is its redrive. */
+    /** Finds the redrives: waiting events that have the id of a dead letter. */
     private static final String REDRIVES = LETTERS + """
             , redrive AS (
                 SELECT DISTINCT ON (letter.hold_key, letter.event_id) letter.entry AS letter, letter.place AS letter_place, copy.*
@@ -57,7 +61,10 @@ final class HoldLedger {
             SELECT slot_name, hold_key, aggregate_type, aggregate_id, event_id, source_lsn, letter_place, ?, NULL, schema_id, change
             FROM redrive RETURNING hold_key""";
 
-    /** The first followers that no letter precedes. Each is removed at the step that its record will get. */
+    /**
+     * Selects the first waiting events that no dead letter precedes. Each is marked as removed at the step that its record will
+     * get.
+     */
     private static final String RELEASE = LETTERS + """
             , next AS (
                 SELECT follower.* FROM unnest(?::uuid[], ?::text[]) AS due (key, type), LATERAL (
@@ -76,7 +83,10 @@ final class HoldLedger {
             SELECT key, type FROM unnest(?::uuid[], ?::text[]) AS due (key, type) WHERE NOT EXISTS (
                 SELECT FROM {held} WHERE (hold_key, slot_name, aggregate_type) = (key, {slot}, type) AND removed_step IS NULL OFFSET 0)""";
 
-    /** Needs no step: a decision stays, and applies again to a letter that the stream repeats. */
+    /**
+     * Joins dead letters to the operator's decisions. Applying one needs no step for undoing it, because the decision is kept and
+     * applies again if the stream repeats the dead letter.
+     */
     private static final String DECIDED = """
              {hold_decision} AS decision
             WHERE slot_name = {slot} AND reason IS NOT NULL AND removed_step IS NULL
@@ -160,7 +170,7 @@ final class HoldLedger {
     }
 
     List<UUID> applyDecisions() throws SQLException {
-        // The fence writes WAL, so it is taken only when there is work.
+        // A fenced transaction writes WAL, so check first whether there is anything to do.
         boolean any = session.transaction(() -> session.exists(
                 "SELECT FROM {held} AS held," + DECIDED + "AND new_event_id IS DISTINCT FROM held.event_id"));
         return any ? session.fenced(() -> decide(session)) : List.of();
@@ -177,7 +187,7 @@ final class HoldLedger {
         return due;
     }
 
-    /** Makes the steps final that Kafka has committed. */
+    /** Finalizes the steps that Kafka has committed. */
     void purge(long committed) throws SQLException {
         session.fenced(() -> {
             session.execute("UPDATE {hold_reader} SET committed_step = ? WHERE slot_name = {slot}", committed);

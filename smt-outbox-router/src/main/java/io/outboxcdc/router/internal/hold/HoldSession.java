@@ -25,7 +25,10 @@ final class HoldSession implements AutoCloseable {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 
-    /** The tables grow from nothing faster than their statistics follow. Writes must be as durable as the server can make them. */
+    /**
+     * Forces index scans, because the tables can grow faster than their statistics are updated, and makes writes as durable as
+     * the server allows.
+     */
     private static final String CONFIGURE = """
             SELECT set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false), set_config('jit', 'off', false),
                 set_config('plan_cache_mode', 'force_custom_plan', false), set_config('search_path', 'pg_catalog, pg_temp', false),
@@ -70,7 +73,7 @@ final class HoldSession implements AutoCloseable {
         this.version = version;
     }
 
-    /** Until the connection is closed. */
+    /** Allows sequential scans until the connection is closed. */
     void allowTableScans() throws SQLException {
         exists("SELECT set_config('enable_seqscan', 'on', false), set_config('statement_timeout', '0', false)");
         connected().jdbc().setNetworkTimeout(Runnable::run, (int)
@@ -81,7 +84,7 @@ final class HoldSession implements AutoCloseable {
         return version;
     }
 
-    /** For changes that an offset depends on. */
+    /** Runs a transaction whose changes an offset will depend on. */
     <T> T write(Work<T> work) throws SQLException {
         long next = version + 1;
         T result = fenced(() -> {

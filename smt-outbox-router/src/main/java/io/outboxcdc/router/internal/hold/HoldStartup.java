@@ -16,12 +16,18 @@ import java.util.Optional;
 /** Brings a slot's holds to the state that its offset covers, before the task streams. */
 record HoldStartup(HoldSession session, StreamSettings settings) {
 
-    /** More steps than a stream takes without storing an offset, so no two streams share one. */
+    /**
+     * The distance between the step numbers of two streams. It exceeds the steps that a stream takes without storing an offset,
+     * so no two streams share a number.
+     */
     private static final long STREAM_GAP = 1L << 32;
 
     private static final String READER = "first_step, start_lsn, committed_step, version, undone_after, undone_before";
 
-    /** The slots of another number of shards. A publication that was replaced says so in its comment, and takes nothing over. */
+    /**
+     * Selects this pipeline's slots from before resharding. It returns none if this slot's own publication was replaced, as its
+     * comment shows.
+     */
     private static final String FORMER = """
             SELECT slot_name, committed_step, EXISTS (SELECT FROM pg_replication_slots s WHERE s.slot_name = r.slot_name AND active)
             FROM {hold_reader} r
@@ -47,7 +53,10 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
             return startLsn == position || (startLsn == 0 && committed == firstStep);
         }
 
-        /** With at-least-once, a frozen worker can store an offset whose steps its successor has undone. */
+        /**
+         * Whether the tables lack changes that the offset covers. With at-least-once, a frozen worker can store an offset whose
+         * steps its successor has undone.
+         */
         boolean lacks(HoldPosition offset) {
             return offset.version() > version || (offset.step() > undoneAfter && offset.step() < undoneBefore);
         }

@@ -29,7 +29,10 @@ final class HoldingStream {
 
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Each letter costs a database commit, and the batch's Kafka transaction must not time out. */
+    /**
+     * Limits the duration of a batch. Each dead letter costs a database commit, and the batch's Kafka transaction must not time
+     * out.
+     */
     private static final Duration LONGEST_BATCH = Duration.ofSeconds(2);
 
     private static final int KEYS_PER_PAGE = 200;
@@ -96,7 +99,8 @@ final class HoldingStream {
                 (SourceRecord) record, verdict.event(), aggregate.get().heldFor(verdict.reason()));
         UUID key = letter.aggregate().key();
         if (!batch.released() && held.size() >= maxHeld && !held.contains(key)) {
-            // Committing the earlier letters first lets the operator resolve them.
+            // Postpone the failure to the next batch, so that the earlier dead letters are committed and the operator
+            // can resolve them.
             if (SteppedOffset.stepOf(batch.records().get(0)) != letter.step()) {
                 batch.postponeAfter(letter.step() - 1);
                 return false;
@@ -129,7 +133,7 @@ final class HoldingStream {
         return true;
     }
 
-    /** Up to where every record was sent or is in the ledger. */
+    /** The position up to which every record was sent or is in the ledger. */
     HoldPosition position() {
         return new HoldPosition(Math.min(offeredStep, batch.lastAdmitted()), session.version());
     }

@@ -22,13 +22,16 @@ import java.util.Map;
 /** Tells retention which rows dead letters need, before the slot can pass them. Does nothing for an outbox without our scripts. */
 final class KeptRowWriter {
 
-    /** Further complete letters of a batch share one commit before the next poll. */
+    /**
+     * How many dead letters of a batch are recorded one by one. Further ones that omit no column share one commit before the next
+     * poll.
+     */
     private static final int COMMITS_PER_BATCH = 50;
 
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** What the scripts assume until they are told otherwise. */
+    /** The size limit for dead letters that the SQL scripts assume until a task reports another. */
     private static final int USUAL_LETTER_LIMIT = 1_000_000;
 
     private static final String LOCK_NOT_AVAILABLE = "55P03";
@@ -62,12 +65,16 @@ final class KeptRowWriter {
         return !complete || letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE;
     }
 
-    /** If the row is the event's only whole copy, returns only once it is kept. */
+    /**
+     * Protects a dead letter's row from retention. If the row is the event's only complete copy, it returns only after that has
+     * committed.
+     */
     void keep(Verdict.DeadLetter letter, boolean complete) {
         if (!add(letter.event(), pendingByTable)) {
             return;
         }
-        // Its size would not protect such a row after a failover, so the record must be as durable as the row.
+        // Wait for replication. If a failover lost this entry, retention's rule for large rows would not protect a row
+        // with an undecodable column.
         replicate |= letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE;
         if (isOnlyCopy(letter, complete)) {
             retry.call("protect the row of an incomplete dead letter from retention", this::flushOrThrow);
@@ -76,7 +83,10 @@ final class KeptRowWriter {
         }
     }
 
-    /** For a complete letter in a Kafka transaction. If that is aborted, no entry is left without a letter. */
+    /**
+     * Defers the entry for a complete dead letter until its Kafka transaction commits, so that an abort leaves no entry without a
+     * dead letter.
+     */
     void keepAtCommit(Verdict.DeadLetter letter) {
         add(letter.event(), uncommittedByTable);
     }
@@ -216,13 +226,13 @@ final class KeptRowWriter {
         List<OutboxObjects> named = outboxes.stream()
                 .filter(found -> found.outbox().toString().equals(table))
                 .toList();
-        // A change can name a partition instead.
+        // A change can name a partition instead of its outbox. The row is then protected in every outbox.
         for (OutboxObjects outbox : named.isEmpty() ? outboxes : named) {
             keepRows(connected, outbox, ids);
         }
     }
 
-    /** Throws what may pass, such as a deadlock. A refusal must not stop delivery. */
+    /** Throws transient errors, such as a deadlock. A permanent refusal must not stop delivery. */
     private void keepRows(Session connected, OutboxObjects outbox, List<String> ids) throws SQLException {
         try {
             connected.one("SELECT " + outbox.related("keep_rows") + "(?::text[])", row -> true, (Object)

@@ -17,14 +17,14 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The records that Connect is transforming. A letter among them withholds its followers, and can postpone all later records.
- * Connect stores no offset for a record that a transform drops.
+ * The records that Connect is transforming. A dead letter among them holds back its aggregate's later events, and can postpone
+ * all later records. Connect stores no offset for a record that a transform drops.
  */
 final class OfferedBatch {
 
     private final List<SourceRecord> records;
 
-    /** By step; empty for records from the stream. */
+    /** The released events, by step; empty if the records come from the stream. */
     private final Map<Long, Arrival> released;
 
     private final long offeredNanos = System.nanoTime();

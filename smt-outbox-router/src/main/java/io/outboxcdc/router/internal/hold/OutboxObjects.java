@@ -11,7 +11,10 @@ import java.util.Optional;
 /** A captured outbox table, beside which our scripts may have created tables and functions. */
 record OutboxObjects(TableId outbox) {
 
-    /** Only what a writer of the schema could not have planted: the connector's role must not run another role's code. */
+    /**
+     * Finds the objects, but only those that another role with access to the schema could not have created. The connector's role
+     * must not run another role's code.
+     */
     private static final String FIND = """
             SELECT nspname, o.relname,
                 EXISTS (SELECT FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE prrelid = o.oid AND pubname = ?),
@@ -69,7 +72,7 @@ record OutboxObjects(TableId outbox) {
         return found.stream().flatMap(Optional::stream).toList();
     }
 
-    /** Quoted and qualified. */
+    /** The quoted and qualified name of a supporting table or function. */
     String related(String suffix) {
         return quote(outbox.schema()) + "." + quote(outbox.table() + "_" + suffix);
     }

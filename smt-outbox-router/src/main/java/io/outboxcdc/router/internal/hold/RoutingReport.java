@@ -19,7 +19,10 @@ final class RoutingReport {
             SELECT set_config('lock_timeout', '1s', false), set_config('synchronous_commit', 'local', false),
                 set_config('default_transaction_read_only', 'off', false)""";
 
-    /** A first report is no change: the monitor sees a lasting one itself, and a temporary one ends with a second report. */
+    /**
+     * Stores the task's routing digest. A slot's first report does not count as a change: the monitor sees a lasting change
+     * itself, and a temporary one ends with a second report.
+     */
     private static final String REPORT = """
             UPDATE %s SET tasks = tasks || jsonb_build_object(slot, digest), routed_xid = CASE WHEN tasks ->> slot IS NULL THEN routed_xid END
             FROM (SELECT ?::text, ?::text) AS task (slot, digest) WHERE pipeline = ? AND tasks ->> slot IS DISTINCT FROM digest RETURNING true""";

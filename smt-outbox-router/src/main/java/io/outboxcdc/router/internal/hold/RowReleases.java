@@ -16,7 +16,7 @@ import java.util.Set;
  * committed, so after an aborted transaction and a corrected configuration there may be no dead letter whose resolution would release it.
  */
 final class RowReleases {
-    /** Several batches. An aborted transaction has left the newest entries. */
+    /** How many of the newest kept rows are watched. It covers several batches, and so all entries of an aborted transaction. */
     private static final int MAX_WATCHED = 50_000;
 
     private record Row(String table, String id) {}
@@ -70,7 +70,10 @@ final class RowReleases {
         return !committed.isEmpty();
     }
 
-    /** Call it only before a poll, which proves that the commit succeeded: Connect ends the task otherwise. */
+    /**
+     * Releases the rows of committed events. Call it only before a poll, which proves that the commit succeeded: Connect ends the
+     * task otherwise.
+     */
     void write(Session session) throws SQLException {
         for (Map.Entry<String, OutboxObjects> outbox : outboxes.entrySet()) {
             String[] ids = committed.stream()

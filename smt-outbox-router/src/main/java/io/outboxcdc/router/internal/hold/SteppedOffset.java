@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** An offset with its {@link HoldPosition}. The version is read late, because routing the record can still cause a write. */
+/**
+ * An offset with its {@link HoldPosition}. The count of writes is read on demand, because routing the record can still cause a
+ * write.
+ */
 final class SteppedOffset extends AbstractMap<String, Object> {
 
     private final Map<String, ?> offset;

@@ -37,10 +37,13 @@ public final class StockTaskLink implements SignalActionProvider {
 
     private record Source(String topicPrefix, String database) {}
 
-    /** Weak, because nothing reports the end of a task. */
+    /** The tasks' configurations. The references are weak, because nothing reports the end of a task. */
     private static final Map<Source, WeakReference<CommonConnectorConfig>> TASKS = new ConcurrentHashMap<>();
 
-    /** Without Kafka, nothing scans the dead letters. Each one's row is then recorded, over one connection per source. */
+    /**
+     * One writer per source that publishes to another broker. Nothing scans its dead letters later, so the row of every one is
+     * recorded.
+     */
     private static final Map<Source, KeptRowWriter> WITHOUT_KAFKA = new ConcurrentHashMap<>();
 
     @Override
@@ -65,10 +68,14 @@ public final class StockTaskLink implements SignalActionProvider {
         return Map.of();
     }
 
-    /** With Kafka, takes a connection each time, so only for a letter that omits a column. The reported limit covers a snapshot's. */
+    /**
+     * Protects a dead letter's row. With Kafka, each call opens a connection, so it does that only if the dead letter omits a
+     * column. The rows of a snapshot are covered by the size limit that was reported to retention.
+     */
     static void keep(ConnectRecord<?> record, Verdict.DeadLetter letter, boolean complete) {
         Source source = new Source(source(record, "name"), source(record, "db"));
-        // The map's lock serializes the engine's threads. Treating the letter as incomplete waits for the commit.
+        // The map's lock serializes the engine's threads. Passing the dead letter as incomplete makes the call wait for
+        // its commit.
         KeptRowWriter shared = WITHOUT_KAFKA.computeIfPresent(source, (same, rows) -> {
             rows.keep(letter, false);
             return rows;

@@ -39,7 +39,10 @@ final class StoredChange {
         return out.toBytes();
     }
 
-    /** The capture time becomes the time of the release, or the topic's retention could expire the record on arrival. */
+    /**
+     * Restores a record. The capture time becomes the time of the release, or the topic's retention could expire the record on
+     * arrival.
+     */
     static SourceRecord read(byte[] bytes, Schema schema, SourceRecord position, long nowMillis) {
         ConnectDataReader in = open(bytes);
         String topic = in.text();

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Thins out a task's commits. With exactly-once, Connect reports a commit after every poll, even an empty one, and each
- * would send a message to PostgreSQL. Skipping one can only delay the slot's confirmation. Thread-safe.
+ * Limits how often a task confirms its slot. With exactly-once, Connect reports a commit after every poll, even an empty one, and
+ * each would send a message to PostgreSQL. Skipping one can only delay the slot's confirmation. Thread-safe.
  */
 public final class CommitThrottle {
 
@@ -25,7 +25,10 @@ public final class CommitThrottle {
         polled = true;
     }
 
-    /** Also true at intervals while idle, because an offset can be stored after the commit that followed its poll. */
+    /**
+     * Whether to confirm the slot now. This is also true at intervals while idle, because an offset can be stored after the
+     * commit that followed its poll.
+     */
     public synchronized boolean shouldForward() {
         long now = nanoTime.getAsLong();
         if (now - lastNanos < (polled ? BUSY_NANOS : IDLE_NANOS)) {

@@ -36,7 +36,7 @@ public final class CommittedOffset {
         if (reported == null) {
             return Optional.empty();
         }
-        // Through entrySet alone: the offset is a view that is rebuilt for every call.
+        // Copy with one call to entrySet, because the offset is a view that is rebuilt for every call.
         Map<String, Object> copy = new HashMap<>();
         reported.entrySet().forEach(entry -> copy.put(entry.getKey(), entry.getValue()));
         reported = null;
@@ -44,7 +44,7 @@ public final class CommittedOffset {
         return Optional.of(latest);
     }
 
-    /** Empty if Kafka has none. */
+    /** The committed offset; empty if Kafka has none. */
     public Map<String, ?> latest() {
         return latest;
     }

@@ -52,7 +52,10 @@ public record ResumePoint(Map<String, ?> stored) {
         return offset.get(PROCESSED) == null || (isOfSameTransaction(offset) && wasRead(offset));
     }
 
-    /** Within a transaction, LSNs never decrease. One LSN has at most one logical message, and the rows of one WAL record. */
+    /**
+     * Whether the record was delivered before the stored offset. Within a transaction, LSNs never decrease. One LSN has at most
+     * one logical message, and the rows of one WAL record.
+     */
     private boolean wasRead(Map<String, ?> offset) {
         if (isBegin(offset) || isBegin(stored)) {
             return isBegin(offset);

@@ -13,7 +13,10 @@ public final class SourceOffset {
     /** The LSN of the last message that was read. */
     public static final String LSN = "lsn";
 
-    /** Missing until a message was read. Where it is missing at a start, Debezium reads from {@link #LSN} and does not search. */
+    /**
+     * This key is missing until a message was read. If it is missing at a start, Debezium reads from {@link #LSN} and does not
+     * search.
+     */
     static final String PROCESSED = "lsn_proc";
 
     /** The end of the last commit, or of a message outside of transactions; what Debezium confirms to the slot. */

@@ -74,7 +74,7 @@ record Encoder(Converters converters, Attempts attempts) {
                         key ? record.keySchema() : record.valueSchema(),
                         key ? record.key() : record.value()));
             } catch (RuntimeException e) {
-                // A schema id from the failed attempt would mislabel the next.
+                // Restore the headers, or a schema id from the failed attempt would mislabel the next one.
                 Stream.of(headers.toArray()).forEach(header -> headers.remove(header.key()));
                 Stream.of(before).forEach(headers::add);
                 throw e;

@@ -36,7 +36,7 @@ record Failure(List<Throwable> causes) {
                         && (hasType(TRANSIENT) || causes.stream().anyMatch(Failure::isHttpIo)));
     }
 
-    /** Empty if settings or credentials are at fault. */
+    /** The rejection of this record; empty if settings or credentials are at fault instead. */
     Optional<RejectedException> rejection(String step, DeadLetterReason reason) {
         String why = describe(step);
         if (answer().isPresent()) {
@@ -89,7 +89,10 @@ record Failure(List<Throwable> causes) {
         return false;
     }
 
-    /** Parsers throw IOException for bad data too, and waiting for those would never end. */
+    /**
+     * Whether this is an I/O error of an HTTP client. Parsers throw IOException for bad data too, and waiting for those would
+     * never end.
+     */
     private static boolean isHttpIo(Throwable cause) {
         return cause instanceof IOException && passed(cause, ".http.");
     }

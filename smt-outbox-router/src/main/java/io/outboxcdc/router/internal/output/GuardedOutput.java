@@ -83,7 +83,7 @@ final class GuardedOutput extends Output {
                     "the transformed record has an invalid topic name");
         }
         Encoded encoded = encoder.strict(record);
-        // CloudEventsConverter does this to every record that lacks the metadata of a change event.
+        // CloudEventsConverter returns null for every record that lacks the metadata of a change event.
         if (encoded.value() == null && record.value() != null) {
             throw OutputException.misconfigured("value.converter turned an event into a tombstone");
         }

@@ -37,14 +37,17 @@ record RegistryAnswer(int status, String error) {
                 || status >= 500;
     }
 
-    /** The status alone would also cover an exhausted quota and a read-only registry. */
+    /**
+     * Whether the registry rejected the schema. The HTTP status alone would also match an exhausted quota or a read-only
+     * registry.
+     */
     boolean refusesSchema() {
         return error.matches(
                         "(RuleViolation|Unprocessable(Schema|Entity)|InvalidArtifact(Id|State))Exception|409|40901|42201")
                 || status == 413;
     }
 
-    /** The status alone would also cover a wrong URL. */
+    /** Whether the registry lacks the schema. The HTTP status alone would also match a wrong URL. */
     boolean lacksSchema() {
         return error.matches("(Artifact|Version|Content)NotFoundException|4040[123]");
     }

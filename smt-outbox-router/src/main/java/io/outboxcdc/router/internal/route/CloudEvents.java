@@ -132,7 +132,7 @@ public record CloudEvents(Optional<String> source, Optional<String> payloadType)
         return new Attributes(headers);
     }
 
-    /** When it occurred: the row's own time, else the commit's. */
+    /** When the event occurred: the row's own time, or else the commit time. */
     private static Optional<String> time(OutboxEvent event, RecordTime time) {
         Long millis = time.isRows() ? time.millis() : event.committedAt();
         return Optional.ofNullable(millis)

@@ -32,7 +32,10 @@ public record RecordTime(@Nullable Long millis, boolean isRows, boolean replaced
                 : new RecordTime(captured(event, clock, topic), false, true);
     }
 
-    /** The worker's own clock set it, so it can only be too old: the record waited in the connector's queue. */
+    /**
+     * The capture time, if the topic accepts it. It comes from the worker's own clock, so it can only be too old, after a wait in
+     * the connector's queue.
+     */
     private static @Nullable Long captured(OutboxEvent event, Clock clock, TopicLimits topic) {
         return topic.maxAgeMillis() == Long.MAX_VALUE ? event.capturedAt() : safe(event, clock.millis(), topic);
     }

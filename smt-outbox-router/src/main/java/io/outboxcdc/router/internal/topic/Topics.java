@@ -58,7 +58,7 @@ public final class Topics {
         this.admission = new TopicAdmission(replacement, deadLetterTopic, maxTopics);
     }
 
-    /** The topic that an event of this type would go to, unless another one has taken its name by then. */
+    /** The topic that an event of this type would go to. It does not reserve the name, so a colliding topic can still take it. */
     public Route of(String aggregateType) {
         if (aggregateType.length() > LONGEST_TYPE) {
             return new Refused(

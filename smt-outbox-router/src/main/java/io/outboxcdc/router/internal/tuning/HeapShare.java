@@ -9,7 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class HeapShare implements AutoCloseable {
 
-    /** A batch in flight takes up to twice as much again, and the producers need room too. */
+    /**
+     * Determines the queues' share of the heap. A batch in flight takes up to twice as much again, and the producers need room
+     * too.
+     */
     private static final int HEAP_DIVISOR = 8;
 
     /** Debezium's envelope, source block and offset. */

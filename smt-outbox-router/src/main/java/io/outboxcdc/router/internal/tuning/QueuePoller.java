@@ -35,7 +35,7 @@ final class QueuePoller {
         hasBatch = (Condition) PrivateFields.read(queue, "isFull");
         batchSize = PrivateFields.field(queue, "maxBatchSize");
         maxBatchSize = batchSize.getInt(queue);
-        // Fails now if the JVM forbids it.
+        // Write the field once, to fail at startup if the JVM forbids that.
         batchSize.setInt(queue, maxBatchSize);
         pauseNanos = Math.min(pause.toNanos(), MAX_WAIT_NANOS);
     }
@@ -49,7 +49,7 @@ final class QueuePoller {
                 await(maxBatchSize, start + pauseNanos);
             }
             await(1, start + MAX_WAIT_NANOS);
-            // Also when empty, because the poll throws the stream's error.
+            // Poll even an empty queue, because that throws the stream's error.
             setBatchSize(Math.min(queued(), maxBatchSize));
             events = queue.poll();
         } finally {

@@ -26,7 +26,10 @@ final class SocketWait implements DelayStrategy {
 
     private record Input(Connection connection, PGStream stream, VisibleBufferedInputStream buffer, Field nextProbe) {
 
-        /** Debezium asks five times between waits, and the driver would answer each with a read that times out. */
+        /**
+         * Delays the driver's checks for input. Debezium polls five times between waits, and each check would be a socket read
+         * that times out.
+         */
         void postponeProbes() throws IllegalAccessException {
             stream.setMinStreamAvailableCheckDelay(MAX_WAIT_MILLIS);
             nextProbe.setLong(stream, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()) + MAX_WAIT_MILLIS);
@@ -93,7 +96,7 @@ final class SocketWait implements DelayStrategy {
 
     private @Nullable Input currentInput() throws SQLException, ReflectiveOperationException {
         if (input == null || input.connection.isClosed()) {
-            // Asking for a closed connection would open another.
+            // Check isConnected first, because asking for a closed connection would open another.
             synchronized (replication) {
                 input = replication.isConnected() ? inputOf(replication.connection(false)) : null;
             }
