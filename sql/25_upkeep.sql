@@ -303,35 +303,70 @@ BEGIN
 END
 $large$;
 
--- Whether the audit has found events missing from Kafka. Its tables, from 57_audit.sql, are optional.
+-- The audits of the registered slots, with their tables from 57_audit.sql, which is optional. A connector with several outboxes
+-- has one audit, which can be stored beside another outbox. Only the owner's tables are read, since others could run any code.
+CREATE OR REPLACE FUNCTION public.outbox_audits()
+RETURNS TABLE (pipeline text, checked_at timestamptz, marks regclass, events regclass)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $audits$
+DECLARE
+    states text;
+BEGIN
+    SELECT string_agg(format('SELECT pipeline, checked_at, %s::regclass AS marks, %s::regclass AS events FROM %s',
+        m.oid, e.oid, s.oid::regclass), ' UNION ALL ') INTO states
+    FROM pg_class s
+    JOIN pg_class m ON (m.relname, m.relnamespace, m.relowner) = ((left(s.relname, -5) || 'mark')::name, s.relnamespace, s.relowner)
+    JOIN pg_class e ON (e.relname, e.relnamespace, e.relowner) = ((left(s.relname, -5) || 'event')::name, s.relnamespace, s.relowner)
+    WHERE s.relkind = 'r' AND right(s.relname, 12) = '_audit_state' AND pg_has_role('outbox_owner', s.relowner, 'USAGE');
+    IF states IS NOT NULL THEN
+        RETURN QUERY EXECUTE format('SELECT DISTINCT ON (pipeline) * FROM (%s) AS audit WHERE pipeline = ANY ($1)
+            ORDER BY pipeline, checked_at DESC', states)
+        USING ARRAY(SELECT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') FROM public.outbox_slot);
+    END IF;
+END
+$audits$;
+
+-- Whether the audit has found events missing from Kafka.
 CREATE OR REPLACE FUNCTION public.outbox_lacks_events(slot name) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $lacks$
+DECLARE
+    audit record;
+    lacks boolean := false;
 BEGIN
-    IF to_regclass('public.outbox_audit_event') IS NULL THEN
-        RETURN false;
+    SELECT * INTO audit FROM public.outbox_audits() WHERE pipeline = regexp_replace(slot, '_[0-9]+_of_[0-9]+$', '');
+    IF FOUND THEN
+        EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE pipeline = $1 AND state = ''missing'')', audit.events)
+        INTO lacks USING audit.pipeline;
     END IF;
-    RETURN EXISTS (SELECT FROM public.outbox_audit_event
-        WHERE pipeline = regexp_replace(slot, '_[0-9]+_of_[0-9]+$', '') COLLATE "default" AND state = 'missing');
+    RETURN lacks;
 END
 $lacks$;
 
 -- The last complete checkpoint of the slowest audit, after which rows must stay; NULLs without an audit. A monitor raises
 -- an alert while its audit is stalled. An audit that no monitor runs is ignored once it has delayed retention by a week.
-CREATE OR REPLACE FUNCTION public.outbox_audited(OUT before_xid bigint, OUT taken_at timestamptz, OUT reason text)
+-- "released" is a SQL condition, on the alias "event", for earlier rows that were held and have not been compared since.
+-- Call it before outbox_slots_behind, which then sees the findings that were stored with the checkpoint.
+CREATE OR REPLACE FUNCTION public.outbox_audited(OUT before_xid bigint, OUT taken_at timestamptz, OUT reason text, OUT released text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $audited$
+DECLARE
+    audit record;
+    latest record;
 BEGIN
-    IF to_regclass('public.outbox_audit_mark') IS NULL THEN
-        RETURN;
-    END IF;
-    SELECT latest.before_xid, latest.taken_at, format('the audit has not compared all rows since %s; start or repair the monitor, '
-        'or skip them with: DELETE FROM public.outbox_audit_mark WHERE pipeline = %L', date_trunc('second', latest.taken_at), s.pipeline)
-    INTO before_xid, taken_at, reason
-    FROM public.outbox_audit_state s, LATERAL (
-        SELECT m.before_xid, m.taken_at FROM public.outbox_audit_mark m
-        WHERE m.pipeline = s.pipeline AND m.complete AND m.xmin = m.written_xid ORDER BY 1 DESC LIMIT 1) AS latest
-    WHERE s.pipeline IN (SELECT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') COLLATE "default" FROM public.outbox_slot)
-      AND s.checked_at > now() - interval '7 days' - (SELECT retention FROM public.outbox_upkeep)
-    ORDER BY 1 LIMIT 1;
+    released := 'false';
+    FOR audit IN
+        SELECT * FROM public.outbox_audits() WHERE checked_at > now() - interval '7 days' - (SELECT retention FROM public.outbox_upkeep)
+    LOOP
+        EXECUTE format('SELECT before_xid, taken_at FROM %s WHERE pipeline = $1 AND complete AND xmin = written_xid
+            ORDER BY 1 DESC LIMIT 1', audit.marks) INTO latest USING audit.pipeline;
+        CONTINUE WHEN latest.before_xid IS NULL;
+        released := format('%s OR EXISTS (SELECT FROM %s AS entry WHERE pipeline = %L AND event_id = event.id::text
+            AND state IN (''held'', ''missing'') AND coalesce(released_xid >= %s, true) OFFSET 0)',
+            released, audit.events, audit.pipeline, latest.before_xid);
+        CONTINUE WHEN latest.before_xid >= before_xid;
+        before_xid := latest.before_xid;
+        taken_at := latest.taken_at;
+        reason := format('the audit has not compared all rows since %s; start or repair the monitor, '
+            'or skip them with: DELETE FROM %s WHERE pipeline = %L', date_trunc('second', taken_at), audit.marks, audit.pipeline);
+    END LOOP;
 END
 $audited$;
 
@@ -450,6 +485,7 @@ DECLARE
     batch tid[];
     audited record;
     oldest_xid bigint;
+    was_held boolean;
 BEGIN
     deleted := 0;
     PERFORM public.outbox_upkeep_begins();
@@ -457,6 +493,7 @@ BEGIN
     IF EXISTS (SELECT FROM pg_class WHERE oid = 'public.outbox'::regclass AND relkind = 'p') THEN
         RETURN;
     END IF;
+    SELECT * INTO audited FROM public.outbox_audited();
     kept_because := coalesce(
         (SELECT 'the polling relay publishes the outbox, and deletes published rows itself' FROM pg_attribute
          WHERE attrelid = 'public.outbox'::regclass AND attname = 'published_at' AND NOT atthasdef),
@@ -486,24 +523,23 @@ BEGIN
     UPDATE public.outbox_retention_mark SET confirmed_before = mark.confirmed_before,
         pending_before = mark.pending_before, pending_lsn = mark.pending_lsn;
 
-    SELECT * INTO audited FROM public.outbox_audited();
-
     -- A very negative age means wraparound: the row is over two billion transactions old, and can be deleted. A slightly
     -- negative age means that the row is newer than this transaction, and may not be delivered yet.
     EXECUTE format('SELECT ARRAY(SELECT ctid FROM public.outbox AS event
-        WHERE created_at < $1 AND (age(xmin) < -1000000000 OR $2 - age(xmin) < $3) AND %s
-        ORDER BY created_at LIMIT $4 FOR UPDATE SKIP LOCKED)', not_kept)
+        WHERE created_at < $1 AND (age(xmin) < -1000000000 OR $2 - age(xmin) < $3) AND %s AND NOT (%s)
+        ORDER BY created_at LIMIT $4 FOR UPDATE SKIP LOCKED)', not_kept, audited.released)
     INTO batch USING now() - settings.retention, my_xid,
         CASE WHEN audited.before_xid < mark.confirmed_before THEN audited.before_xid ELSE mark.confirmed_before END, settings.batch_rows;
     PERFORM public.outbox_note_large_rows('public.outbox', batch);
     EXECUTE 'DELETE FROM public.outbox AS event WHERE ctid = ANY ($1) AND ' || not_kept USING batch;
     GET DIAGNOSTICS deleted = ROW_COUNT;
     IF deleted = 0 AND EXISTS (SELECT FROM public.outbox WHERE created_at < now() - settings.retention) THEN
-        EXECUTE format('SELECT $2 - age(xmin) FROM public.outbox AS event WHERE created_at < $1 AND %s ORDER BY created_at LIMIT 1', not_kept)
-        INTO oldest_xid USING now() - settings.retention, my_xid;
+        EXECUTE format('SELECT $2 - age(xmin), %s FROM public.outbox AS event WHERE created_at < $1 AND %s ORDER BY created_at LIMIT 1',
+            audited.released, not_kept)
+        INTO oldest_xid, was_held USING now() - settings.retention, my_xid;
         kept_because := CASE
             WHEN oldest_xid IS NULL OR batch <> '{}' THEN public.outbox_kept_reason()
-            WHEN oldest_xid >= audited.before_xid AND oldest_xid < mark.confirmed_before THEN audited.reason
+            WHEN was_held OR oldest_xid >= audited.before_xid AND oldest_xid < mark.confirmed_before THEN audited.reason
             ELSE coalesce(public.outbox_slots_behind(mark.pending_lsn), 'the expired rows were written after the last slot check') END;
     END IF;
 END
@@ -514,7 +550,7 @@ CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_
     'public.outbox_release_rows(text[], text)',
     'public.outbox_kept_query()', 'public.outbox_kept_reason()', 'public.outbox_note_large_rows(regclass, tid[])',
     'public.outbox_look_at_columns()', 'public.outbox_altered_rows()', 'public.outbox_lacks_events(name)', 'public.outbox_audited()',
-    'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
+    'public.outbox_audits()', 'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
     'public.outbox_slots_behind(pg_lsn)', 'public.outbox_delete_old()', 'public.outbox_keep_events(name, pg_lsn, pg_lsn)']);
 
 REVOKE ALL ON FUNCTION public.outbox_upkeep_begins(), public.outbox_look_at_slots(), public.outbox_slots_behind(pg_lsn),
@@ -523,7 +559,7 @@ GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO out
 REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]), public.outbox_kept_query(), public.outbox_kept_reason(),
     public.outbox_note_large_rows(regclass, tid[]) FROM PUBLIC;
 REVOKE ALL ON FUNCTION public.outbox_letter_limit(int), public.outbox_look_at_columns(), public.outbox_altered_rows() FROM PUBLIC;
-REVOKE ALL ON FUNCTION public.outbox_lacks_events(name), public.outbox_audited() FROM PUBLIC;
+REVOKE ALL ON FUNCTION public.outbox_audits(), public.outbox_lacks_events(name), public.outbox_audited() FROM PUBLIC;
 REVOKE ALL ON FUNCTION public.outbox_release_rows(text[], text) FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION public.outbox_letter_limit(int), public.outbox_release_rows(text[], text) TO outbox_cdc;
 GRANT SELECT ON public.outbox_kept_row TO outbox_cdc;

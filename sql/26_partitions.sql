@@ -102,12 +102,16 @@ $make$;
 -- or if a slot is missing or lost, because that slot's undelivered events must be replayed from the outbox.
 -- "statement" detaches the partition without blocking writers, and must run outside a transaction. If it is NULL, calling
 -- outbox_detach_partition is enough.
+-- It is also NULL until the audit, which reads only attached partitions, has compared every row.
 -- Locks: ACCESS EXCLUSIVE on this partition only, which does not block inserts of current events.
 CREATE OR REPLACE FUNCTION public.outbox_close_partition(OUT closed name, OUT statement text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = off AS $close$
 DECLARE
     oldest record;
     problem text;
+    audited record;
+    is_closed boolean;
+    unaudited boolean;
 BEGIN
     PERFORM public.outbox_upkeep_begins();
     PERFORM public.outbox_look_at_slots();
@@ -130,19 +134,29 @@ BEGIN
         UPDATE public.outbox_partition p SET dropped_at = now(), dropped_after = 'it was gone: dropped by hand'
         WHERE p.partition_name = oldest.partition_name;
     END LOOP;
-    -- The audit reads only attached partitions. Comparing times instead of transaction ids avoids a scan.
-    problem := coalesce(public.outbox_slots_behind(NULL),
-        (SELECT reason FROM public.outbox_audited() WHERE taken_at < oldest.range_to AND NOT oldest.pending));
+    SELECT * INTO audited FROM public.outbox_audited() WHERE NOT oldest.pending;
+    problem := coalesce(public.outbox_slots_behind(NULL), CASE WHEN audited.taken_at < oldest.range_to THEN audited.reason END);
     IF problem IS NOT NULL THEN
         PERFORM public.outbox_note_kept(oldest.partition_name, 'not sealed: ' || problem);
         RETURN;
     END IF;
+    is_closed := EXISTS (SELECT FROM pg_constraint WHERE conrelid = oldest.oid AND conname = 'outbox_sealed');
     FOR attempt IN 1..10 LOOP
-        EXIT WHEN EXISTS (SELECT FROM pg_constraint WHERE conrelid = oldest.oid AND conname = 'outbox_sealed');
         BEGIN
-            EXECUTE format('ALTER TABLE %s ADD CONSTRAINT outbox_sealed '
-                'CHECK (public.outbox_refuse(''outbox_sealed'', created_at::text)) NOT VALID', oldest.oid::regclass);
+            -- Backdated and replayed rows are newer than their partition. Scan for them before taking the lock that blocks readers.
+            IF audited.before_xid IS NOT NULL THEN
+                IF NOT is_closed THEN
+                    EXECUTE format('LOCK TABLE %s IN SHARE MODE', oldest.oid::regclass);
+                END IF;
+                EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE age(xmin) BETWEEN $1 AND $2)', oldest.oid::regclass) INTO unaudited
+                USING age(pg_snapshot_xmax(pg_current_snapshot())::xid), age(audited.before_xid::text::xid8::xid);
+            END IF;
+            IF NOT is_closed THEN
+                EXECUTE format('ALTER TABLE %s ADD CONSTRAINT outbox_sealed '
+                    'CHECK (public.outbox_refuse(''outbox_sealed'', created_at::text)) NOT VALID', oldest.oid::regclass);
+            END IF;
             problem := NULL;
+            EXIT;
         EXCEPTION WHEN lock_not_available THEN
             problem := SQLERRM;
             PERFORM pg_sleep(0.1 * attempt);
@@ -150,6 +164,12 @@ BEGIN
     END LOOP;
     IF problem IS NOT NULL THEN
         PERFORM public.outbox_note_kept(oldest.partition_name, 'not closed, it is in use: ' || problem);
+        RETURN;
+    END IF;
+    -- At a higher isolation level the scan's snapshot is older than its lock, so the next run repeats it.
+    IF unaudited OR NOT unaudited AND NOT is_closed AND current_setting('transaction_isolation') <> 'read committed' THEN
+        PERFORM public.outbox_note_kept(oldest.partition_name,
+            'not sealed: ' || CASE WHEN unaudited THEN audited.reason ELSE 'it was closed in this run' END);
         RETURN;
     END IF;
     closed := oldest.partition_name;

@@ -62,8 +62,21 @@ BEGIN
 END
 $audit$;
 
-CALL public.outbox_adopt(ARRAY['public.outbox_audit_state', 'public.outbox_audit_mark', 'public.outbox_audit_event'], '{}');
+-- How often outboxctl has replayed an event. The count is in the row's headers, which the monitor may not read.
+CREATE OR REPLACE FUNCTION public.outbox_replay_count(uuid) RETURNS int
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $count$
+BEGIN
+    RETURN (SELECT min(CASE WHEN strpos(headers::text, '"outbox-replay":') > 0
+        THEN coalesce(substring(headers::text FROM '"outbox-replay-count": *"([0-9]{1,9})"')::int, 1) ELSE 0 END)
+        FROM public.outbox WHERE id = $1);
+END
+$count$;
 
+CALL public.outbox_adopt(ARRAY['public.outbox_audit_state', 'public.outbox_audit_mark', 'public.outbox_audit_event'],
+    ARRAY['public.outbox_replay_count(uuid)']);
+
+REVOKE ALL ON FUNCTION public.outbox_replay_count(uuid) FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION public.outbox_replay_count(uuid) TO outbox_monitor;
 GRANT SELECT, INSERT, UPDATE ON public.outbox_audit_state TO outbox_monitor;
 GRANT SELECT, INSERT, DELETE ON public.outbox_audit_mark, public.outbox_audit_event TO outbox_monitor;
 GRANT UPDATE ON public.outbox_audit_event TO outbox_monitor;

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.faults;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.it.OutboxTable;
 import io.outboxcdc.it.SharedPipeline;
 import io.outboxcdc.stack.ConnectorStart;
@@ -14,9 +15,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -30,6 +33,14 @@ import static org.awaitility.Awaitility.await;
 class AuditIT {
 
     private static final String INSERT = "INSERT INTO outbox (aggregate_type, aggregate_id, payload, headers) ";
+
+    private static final Map<String, String> FILTER = Map.of(
+            "transforms", "outbox,drop",
+            "transforms.drop.type", "org.apache.kafka.connect.transforms.Filter",
+            "transforms.drop.predicate", "internal",
+            "predicates", "internal",
+            "predicates.internal.type", "org.apache.kafka.connect.transforms.predicates.TopicNameMatches",
+            "predicates.internal.pattern", "outbox.event.internal");
 
     @TempDir
     Path folder;
@@ -139,16 +150,7 @@ class AuditIT {
         try (SharedPipeline shared = SharedPipeline.start();
                 AuditedPipeline audited = new AuditedPipeline(shared.stack(), folder)) {
             audited.stopMonitor();
-            redeploy(
-                    shared.stack(),
-                    Map.of(
-                            "transforms", "outbox,drop",
-                            "transforms.drop.type", "org.apache.kafka.connect.transforms.Filter",
-                            "transforms.drop.predicate", "internal",
-                            "predicates", "internal",
-                            "predicates.internal.type",
-                                    "org.apache.kafka.connect.transforms.predicates.TopicNameMatches",
-                            "predicates.internal.pattern", "outbox.event.internal"));
+            redeploy(shared.stack(), FILTER);
             audited.execute(events("internal", 3));
             audited.incident.deliver(1);
             redeploy(shared.stack(), Map.of());
@@ -166,6 +168,35 @@ class AuditIT {
             assertThat(audited.incident.query("SELECT count(*) FROM outbox_audit_event WHERE state = 'missing'"))
                     .isEqualTo("2");
         }
+    }
+
+    @Test
+    @Tag("full")
+    void deployReportsATemporaryFilterUnderDebeziumsOwnClass() throws Exception {
+        Map<String, String> plain = Map.of("connector.class", "io.debezium.connector.postgresql.PostgresConnector");
+        Map<String, String> filtering = new HashMap<>(FILTER);
+        filtering.putAll(plain);
+        try (SharedPipeline shared = SharedPipeline.startWithoutConnector()) {
+            redeploy(shared.stack(), plain);
+            try (AuditedPipeline audited = new AuditedPipeline(shared.stack(), folder)) {
+                audited.stopMonitor();
+                deploy(audited, filtering);
+                audited.execute(events("internal", 3));
+                audited.incident.deliver(1);
+                deploy(audited, plain);
+                audited.startMonitor();
+
+                audited.assertNoAlarm();
+                assertThat(audited.incident.query("SELECT max(unverified) FROM outbox_audit_mark"))
+                        .isEqualTo("3");
+            }
+        }
+    }
+
+    private void deploy(AuditedPipeline audited, Map<String, String> overrides) throws IOException {
+        Path file = folder.resolve("connector.json");
+        new ObjectMapper().writeValue(file.toFile(), Profile.EXACTLY_ONCE.configuration(overrides));
+        audited.run(0, "deploy --connector outbox " + file);
     }
 
     private static void redeploy(LocalStack stack, Map<String, String> overrides) {

@@ -111,6 +111,7 @@ final class AuditedPipeline implements AutoCloseable {
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(alerts()).contains(ALERT, "slot recover --connector outbox"));
         assertThat(incident.query("SELECT outbox_slots_behind(NULL)")).isNotNull();
+        assertThat(run(3, "doctor")).contains("[EVENTS_MISSING]");
         String status = run(3, "status");
         Matcher repair = REPAIR.matcher(status);
         assertThat(repair.find()).as(status).isTrue();

@@ -1,8 +1,13 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.internal.health.Health;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.operations.doctor.Diagnosis;
+import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Test;
 
@@ -10,6 +15,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,6 +35,7 @@ class AuditLossIT extends AuditedDatabase {
         assertThat(stage().health()).isEqualTo(Health.FAILING);
         assertThat(stage().detail()).contains(lost);
         assertThat(database.one("SELECT kept_because FROM outbox_delete_old()")).contains("audit");
+        assertThat(errorsOfDoctor()).contains("EVENTS_MISSING");
 
         kafka.publish(ORDERS, lost.subList(0, 1));
         database.run("DELETE FROM outbox");
@@ -38,6 +46,18 @@ class AuditLossIT extends AuditedDatabase {
         assertThat(missing()).isEmpty();
         assertThat(stage().health()).isEqualTo(Health.HEALTHY);
         assertThat(database.one("SELECT outbox_slots_behind(NULL)")).isEqualTo("null");
+        assertThat(errorsOfDoctor()).doesNotContain("EVENTS_MISSING");
+    }
+
+    private List<String> errorsOfDoctor() throws InterruptedException {
+        DatabaseAddress address = new DatabaseAddress(PostgresUrl.parse(database.url("outbox_monitor"), Map.of()));
+        return Diagnosis.ofFile(
+                        new DeploymentRequest("outbox", connector, Optional.of(address), Optional.empty(), Set.of()))
+                .findings()
+                .stream()
+                .filter(Finding::blocksDeployment)
+                .map(Finding::code)
+                .toList();
     }
 
     @Test
@@ -74,7 +94,7 @@ class AuditLossIT extends AuditedDatabase {
                 confirm("%");
                 round();
             }
-            assertThat(facts().obstacle()).contains("transaction");
+            assertThat(facts().obstacle()).contains("transaction", Sql.text(writer, "SELECT pg_backend_pid()"));
             writer.commit();
         }
         round();

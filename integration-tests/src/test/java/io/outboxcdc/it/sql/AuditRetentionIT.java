@@ -2,11 +2,16 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.audit.Audit;
+import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -50,6 +55,104 @@ class AuditRetentionIT extends AuditedDatabase {
         settle();
         assertThat(database.one("SELECT closed FROM outbox_close_partition()")).isEqualTo(oldest);
         assertThat(facts().isStalled()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read committed", "repeatable read"})
+    void aRowBackdatedIntoAnExpiredPartitionKeepsItAttached(String isolation) throws Exception {
+        Upkeep upkeep = Upkeep.of(database, "day");
+        upkeep.pastPartition(30);
+        audit = newAudit(Audit.SMALL_TABLE_BYTES);
+        settle();
+        List<String> lost = database.query(insert("order", 1, "now() - interval '30 days'"));
+        database.run("SET default_transaction_isolation = " + Sql.literal(isolation));
+
+        database.run("CALL outbox_maintain()");
+        confirm("%");
+        upkeep.round();
+        assertThat(missing()).isEqualTo(lost);
+
+        kafka.publish(ORDERS, lost);
+        settle();
+        database.run("CALL outbox_maintain()");
+        assertThat(database.query("SELECT id FROM outbox")).isEmpty();
+    }
+
+    @Test
+    void aSecondOutboxWaitsForTheAuditThatIsStoredBesideTheFirst() throws Exception {
+        start();
+        database.run("DELETE FROM outbox_audit_mark", "DELETE FROM outbox_audit_state");
+        addOutboxThatSortsFirst();
+        round();
+        List<String> lost = database.query(insert("order", 1, "now() - interval '8 days'"));
+        for (int n = 0; n < 3; n++) {
+            deleteOld();
+        }
+        for (int n = 0; n < 3; n++) {
+            confirm("%");
+            round();
+            deleteOld();
+        }
+
+        assertThat(database.query("SELECT id FROM outbox")).isEqualTo(lost);
+        assertThat(database.query("SELECT event_id FROM \"Early events_audit_event\""))
+                .isEqualTo(lost);
+        database.run("UPDATE \"Early events_audit_event\" SET state = 'accepted'");
+        awaitAllDeleted();
+
+        database.run("ALTER TABLE \"Early events_audit_state\" OWNER TO outbox_writer");
+        confirm("%");
+        round();
+        assertThat(database.one("SELECT obstacle FROM \"Early events_audit_state\""))
+                .contains("GRANT outbox_writer TO outbox_owner");
+    }
+
+    @Test
+    void anAddedOutboxDoesNotRestartTheAudit() throws Exception {
+        start();
+        List<String> lost = write("order", 1);
+        assertThat(missing()).isEqualTo(lost);
+
+        addOutboxThatSortsFirst();
+        round();
+
+        assertThat(database.query("SELECT pipeline FROM \"Early events_audit_state\""))
+                .isEmpty();
+        kafka.publish(ORDERS, lost);
+        assertThat(missing()).isEmpty();
+    }
+
+    @Test
+    void aRowThatExpiredWhileItWasHeldStaysUntilItsReleaseIsCompared() throws Exception {
+        start();
+        List<String> held = database.query(insert("order", 2, "now() - interval '8 days'"));
+        database.run(
+                "INSERT INTO outbox_held (slot_name, hold_key, aggregate_type, aggregate_id, place, event_id, source_lsn, added_step)"
+                        + " SELECT 'outbox', id, 'order', aggregate_id, 1, id, '0', 1 FROM outbox");
+        settle();
+        database.run("DELETE FROM outbox_held");
+        kafka.publish(ORDERS, held.subList(0, 1));
+        for (int n = 0; n < 3; n++) {
+            deleteOld();
+        }
+
+        assertThat(missing()).containsExactly(held.get(1));
+        kafka.publish(ORDERS, held.subList(1, 2));
+        settle();
+        awaitAllDeleted();
+    }
+
+    private void addOutboxThatSortsFirst() throws SQLException {
+        database.install(SqlScripts.bundled()
+                .named(PipelineNames.STANDARD.withOutbox(new TableName("public", "Early events")))
+                .only("15_event_rules.sql", "20_outbox.sql", "25_upkeep.sql", "50_grants.sql", "57_audit.sql"));
+        database.run("ALTER PUBLICATION outbox ADD TABLE \"Early events\"");
+        connector.put("table.include.list", "public.outbox,public.Early events");
+        connector.put("transforms.outbox.table.include.list", "public.outbox,public.Early events");
+    }
+
+    private void awaitAllDeleted() {
+        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).untilAsserted(this::assertAllAreDeleted);
     }
 
     /** Maintenance must not take this for an operator who skips events. */

@@ -60,10 +60,11 @@ public final class Audit {
     public void round(Pipeline pipeline, Supplier<TopicLog> kafka) throws SQLException, InterruptedException {
         try (Connection connection = database.connect(SESSION)) {
             AuditScope scope = AuditScope.read(connection, pipeline);
-            AuditStore store = new AuditStore(connection, scope.home(connection), name);
+            AuditStore store = new AuditStore(connection, scope.home(connection, name), name);
             try (TopicLog log = kafka.get()) {
                 scope.requireAuditable(connection);
-                store.setObstacle(advance(store, scope, log));
+                String awaited = advance(store, scope, log);
+                store.setObstacle(scope.retentionProblem(store).orElse(awaited));
             } catch (SQLException | RuntimeException e) {
                 if (!connection.isClosed()) {
                     store.abort();
@@ -96,43 +97,63 @@ public final class Audit {
                         "no topic of the connector is visible; check the monitor's brokers and ACLs");
             }
             store.begin(LogPositions.NONE.advance(log.ranges(), Map.of()));
-        } else if (fallBack(store, history, log, topics)) {
-            // The slots have already confirmed these rows, and the loss may have stopped the connector.
-            pending = Optional.of(new Pending(
-                    history.stream().filter(store.history()::contains).toList(),
-                    Mark.of(connection, history.get(history.size() - 1)),
-                    true));
-            return "Kafka no longer has records that were verified; comparing again";
-        } else if (pending.isPresent()
-                && pending.get().history().equals(history)
-                && pending.get().mark().isOf(connection)) {
-            Pending due = new Pending(
-                    history,
-                    pending.get().mark().tryToClose(connection),
-                    pending.get().afterLoss());
-            pending = Optional.of(due);
-            Optional<String> obstacle =
-                    due.afterLoss() ? Optional.empty() : due.mark().obstacle(connection, name);
+        } else {
+            Optional<Pending> due = due(connection, history);
+            Optional<String> obstacle = due.isEmpty() || due.get().afterLoss()
+                    ? Optional.empty()
+                    : due.get().mark().obstacle(connection, name);
+            // A comparison also shows whether Kafka still has the verified records.
+            boolean compared =
+                    due.isPresent() && obstacle.isEmpty() && compare(store, scope, log, due.get(), routedSince);
+            if (!compared && fallBack(store, history, log, topics)) {
+                // The slots have already confirmed these rows, and the loss may have stopped the connector.
+                pending = Optional.of(new Pending(
+                        history.stream().filter(store.history()::contains).toList(),
+                        Mark.of(connection, history.get(history.size() - 1)),
+                        true));
+                return "Kafka no longer has records that were verified; comparing again";
+            }
             if (obstacle.isPresent()) {
                 return obstacle.get();
             }
-            // A repaired row can keep its creation time, and may be all that makes a round read its topic.
-            boolean sweep = due.afterLoss()
-                    || scope.bytes(connection) <= smallTableBytes
-                    || (!WindowComparison.readsAllTopics(topics, scope.tables())
-                            && new AuditFindings(store, scope.ids()).hasMissing());
-            VerifyOptions options = VerifyOptions.of(
-                    database,
-                    OutboxTables.of(Optional.of(scope.pipeline())),
-                    Optional.empty(),
-                    List.of(name),
-                    new Properties(),
-                    topics,
-                    Duration.ZERO);
-            new WindowAudit(store, scope, options, log, Window.of(history, due.mark(), sweep), routedSince).run();
         }
         mark(store);
         return "";
+    }
+
+    /** The pending mark if it is still valid, closed if possible. */
+    private Optional<Pending> due(Connection connection, List<Checkpoint> history) throws SQLException {
+        if (pending.isEmpty()
+                || !pending.get().history().equals(history)
+                || !pending.get().mark().isOf(connection)) {
+            return Optional.empty();
+        }
+        pending = Optional.of(new Pending(
+                history,
+                pending.get().mark().tryToClose(connection),
+                pending.get().afterLoss()));
+        return pending;
+    }
+
+    /** Returns whether a checkpoint was added. */
+    private boolean compare(AuditStore store, AuditScope scope, TopicLog log, Pending due, long routedSince)
+            throws SQLException, InterruptedException {
+        EventTopics topics = EventTopics.of(scope.pipeline());
+        // A repaired row can keep its creation time, and may be all that makes a round read its topic.
+        boolean sweep = due.afterLoss()
+                || scope.bytes(store.connection()) <= smallTableBytes
+                || (!WindowComparison.readsAllTopics(topics, scope.tables())
+                        && new AuditFindings(store, scope).hasMissing());
+        VerifyOptions options = VerifyOptions.of(
+                database,
+                OutboxTables.of(Optional.of(scope.pipeline())),
+                Optional.empty(),
+                List.of(name),
+                new Properties(),
+                topics,
+                Duration.ZERO);
+        new WindowAudit(store, scope, options, log, Window.of(due.history(), due.mark(), sweep), routedSince).run();
+        return !store.history().equals(due.history());
     }
 
     private void mark(AuditStore store) throws SQLException {

@@ -7,6 +7,7 @@ import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.read.HoldTables;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.topic.EventId;
 import io.outboxcdc.operations.topic.HeaderText;
 import io.outboxcdc.operations.verify.WindowComparison;
@@ -21,7 +22,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** The missing, duplicated and held events. They are kept in the database, because a deleted topic can leave millions. */
-record AuditFindings(AuditStore store, List<TableId> outboxes) {
+record AuditFindings(AuditStore store, AuditScope scope) {
 
     private static final int BATCH = 5_000;
 
@@ -41,7 +42,7 @@ record AuditFindings(AuditStore store, List<TableId> outboxes) {
                 store.pipeline());
     }
 
-    /** Only a record clears a finding. Deleting the event's row does not. */
+    /** Only a new record clears a finding. Deleting the event's row does not. */
     void clear(List<ConsumerRecord<byte[], byte[]>> arrived) throws SQLException {
         List<String> ids = arrived.stream()
                 .flatMap(record -> HeaderText.of(record.headers(), HeaderText.ID).stream())
@@ -79,7 +80,7 @@ record AuditFindings(AuditStore store, List<TableId> outboxes) {
         if (!hasMissing()) {
             return;
         }
-        HoldTables holds = HoldTables.of(store.connection(), outboxes::contains, false);
+        HoldTables holds = HoldTables.of(store.connection(), scope.ids()::contains, false);
         if (!holds.isEmpty()) {
             Sql.execute(
                     store.connection(),
@@ -88,24 +89,37 @@ record AuditFindings(AuditStore store, List<TableId> outboxes) {
                             + holds.waiting(List.of(store.pipeline())) + " AS waiting WHERE reason IS NULL)",
                     store.pipeline());
         }
-        for (TableId outbox : outboxes) {
-            DeadLetterJournal journal = DeadLetterJournal.of(store.connection(), outbox);
+        for (MappedTable outbox : scope.tables()) {
+            DeadLetterJournal journal = DeadLetterJournal.of(store.connection(), outbox.id());
             if (journal.exists()) {
                 deleteWhere("state = 'missing' AND event_id IN (SELECT event_id FROM "
-                        + journal.table().sql() + " WHERE state = 'discarded')");
+                        + journal.table().sql() + " AS letter WHERE state = 'discarded'"
+                        + withoutNewRow(outbox, journal) + ")");
             }
         }
     }
 
     /** Whether a recovery or redrive may have duplicated events on purpose. Their records carry no replay header. */
     boolean wasRepairedSince(Instant time) throws SQLException {
-        for (TableId outbox : outboxes) {
+        for (TableId outbox : scope.ids()) {
             if (hasEntry(DeadLetterJournal.beside(outbox, "_origin"), "moved_at", time)
                     || hasEntry(Sql.related(outbox, "slot"), "registered_at", time)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** A row that was created after a discard is a new attempt. */
+    private static String withoutNewRow(MappedTable outbox, DeadLetterJournal journal) {
+        String discarded =
+                outbox.idAmong("SELECT event_id FROM " + journal.table().sql() + " WHERE state = 'discarded'");
+        return outbox.time()
+                .map(time -> """
+                         AND NOT EXISTS (SELECT FROM (SELECT %s, %s, xmin FROM %s WHERE %s) AS event (id, created, xact)
+                            WHERE event.id = letter.event_id AND created > letter.resolved_at AND age(xact) < age(letter.xmin))
+                        """.formatted(outbox.idText(), time, outbox.id().sql(), discarded))
+                .orElse("");
     }
 
     private boolean hasEntry(TableId table, String column, Instant since) throws SQLException {

@@ -23,6 +23,10 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
     private static final String BYTES = """
             SELECT coalesce(sum(pg_relation_size(relid)), pg_relation_size(?::regclass)) FROM pg_partition_tree(?::regclass)""";
 
+    private static final String MISSING_GRANT = """
+            SELECT format('GRANT %s TO %s', audit.relowner::regrole, upkeep.relowner::regrole) FROM pg_class audit, pg_class upkeep
+            WHERE audit.oid = ?::regclass AND upkeep.oid = to_regclass(?) AND NOT pg_has_role(upkeep.relowner, audit.relowner, 'USAGE')""";
+
     static AuditScope read(Connection connection, Pipeline pipeline) throws SQLException {
         if (pipeline.routers().isEmpty()) {
             throw new OperationException("the connector has no outbox router");
@@ -38,9 +42,9 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
         return tables.stream().map(MappedTable::id).toList();
     }
 
-    /** The first outbox that has the audit's tables. */
-    TableId home(Connection connection) throws SQLException {
-        TableId home = AuditReading.home(connection, ids())
+    /** The outbox beside which the audit is stored. */
+    TableId home(Connection connection, String slot) throws SQLException {
+        TableId home = AuditReading.home(connection, ids(), slot)
                 .orElseThrow(() -> new OperationException(AuditReading.NOT_INSTALLED));
         for (String suffix : List.of("audit_state", "audit_mark", "audit_event")) {
             TableId table = Sql.related(home, suffix);
@@ -76,6 +80,21 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
                 throw new OperationException(hidden.get());
             }
         }
+    }
+
+    /** Why the retention of an outbox does not wait for the audit. */
+    Optional<String> retentionProblem(AuditStore store) throws SQLException {
+        for (TableId outbox : ids()) {
+            List<String> fix = Sql.texts(
+                    store.connection(),
+                    MISSING_GRANT,
+                    store.table("state"),
+                    Sql.related(outbox, "upkeep").sql());
+            if (!fix.isEmpty()) {
+                return Optional.of("the retention of " + outbox + " cannot read the audit's tables; run " + fix.get(0));
+            }
+        }
+        return Optional.empty();
     }
 
     /** A digest of what decides whether, where and how often a row is published. */

@@ -28,6 +28,12 @@ record Mark(long xid, Instant time, String server, Optional<String> closedAt) {
                 SELECT FROM pg_snapshot_xip(pg_current_snapshot()) AS running WHERE running::text::bigint < ?
                 AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE backend_xid = running::xid AND datname <> current_database()))""";
 
+    private static final String OLDEST_WRITER = """
+            SELECT name FROM (
+                SELECT ' (pid ' || pid || ')', backend_xid FROM pg_stat_activity WHERE datname = current_database()
+                UNION ALL SELECT ' (see pg_prepared_xacts)', transaction FROM pg_prepared_xacts) AS writer (name, xact)
+            WHERE xact IS NOT NULL ORDER BY age(xact) DESC LIMIT 1""";
+
     private static final String CONFIRMED =
             "SELECT confirmed_flush_lsn >= ?::pg_lsn FROM pg_replication_slots WHERE slot_name = ? AND database = current_database()";
 
@@ -67,7 +73,8 @@ record Mark(long xid, Instant time, String server, Optional<String> closedAt) {
     /** Why an earlier row may still be in flight. */
     Optional<String> obstacle(Connection connection, String pipeline) throws SQLException {
         if (closedAt.isEmpty()) {
-            return Optional.of(AuditFacts.WAITING + "an open write transaction");
+            return Optional.of(AuditFacts.WAITING + "an open write transaction"
+                    + String.join("", Sql.texts(connection, OLDEST_WRITER)));
         }
         for (String slot : new ShardReader(connection).slots(List.of(pipeline))) {
             if (!Sql.isTrue(connection, CONFIRMED, closedAt.get(), slot)) {

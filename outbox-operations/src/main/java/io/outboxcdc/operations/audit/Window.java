@@ -42,9 +42,14 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
         return history.stream().filter(Checkpoint::complete).reduce(history.get(0), (earlier, later) -> later);
     }
 
+    /** The checkpoint before the transactions of all selected rows. */
+    Checkpoint first() {
+        return sweep ? lastComplete() : start();
+    }
+
     /** A checkpoint before the first delivery of every selected row, given the earliest of their creation times. */
     Optional<Checkpoint> before(Instant created) {
-        long first = (sweep ? lastComplete() : start()).xid();
+        long first = first().xid();
         return history.stream()
                 .takeWhile(each ->
                         each.xid() <= first && each.time().plus(CLOCK_SKEW).isBefore(created))

@@ -13,9 +13,11 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Compares one confirmed window, and stores its findings together with its checkpoint.
@@ -47,42 +49,60 @@ record WindowAudit(
     /** If records are absent and the search is not {@code exhaustive}, stores nothing and returns the time of the oldest row. */
     private Optional<Instant> attempt(List<Rows> rows, Search search, boolean exhaustive)
             throws SQLException, InterruptedException {
-        AuditFindings findings = new AuditFindings(store, scope.ids());
+        AuditFindings findings = new AuditFindings(store, scope);
         RedrivenLetters redriven = new RedrivenLetters(store.connection(), scope.ids(), options.topics(), window);
+        SupersededRecords superseded =
+                new SupersededRecords(store.connection(), scope, options.topics(), window, exhaustive);
         boolean hasMissing = findings.hasMissing();
         Checkpoint previous = window.start();
         LogPositions before = store.ends(previous);
+        Checkpoint first = window.first();
+        LogPositions starts = exhaustive ? store.starts(previous) : LogPositions.NONE;
+        LogPositions firstStarts = exhaustive ? store.starts(first) : LogPositions.NONE;
         Map<TopicPartition, LogPositions.Entry> read = new HashMap<>();
+        Set<TopicPartition> intact = new HashSet<>();
         try (WindowComparison comparison = new WindowComparison(options, log)) {
-            WindowComparison.Result result = comparison.run(store.connection(), rows, search, batch -> {
+            WindowComparison.Result result = comparison.run(store.connection(), rows, search, (range, batch) -> {
                 ConsumerRecord<?, ?> last = batch.get(batch.size() - 1);
-                read.put(new TopicPartition(last.topic(), last.partition()), LogPositions.Entry.after(last));
-                List<ConsumerRecord<byte[], byte[]>> current = redriven.removeFrom(batch);
+                read.put(range.partition(), LogPositions.Entry.after(last));
+                // One fetch sees one state of a partition, but the log may be truncated before the next.
+                intact.remove(range.partition());
+                if (before.hasLastRecordIn(range, batch)) {
+                    intact.add(range.partition());
+                }
+                List<ConsumerRecord<byte[], byte[]>> current = superseded.removeFrom(
+                        redriven.removeFrom(batch), starts.afterLastRecord(range), firstStarts.afterLastRecord(range));
                 if (hasMissing) {
-                    findings.clear(current);
+                    long unread = before.afterLastRecord(range);
+                    findings.clear(current.stream()
+                            .filter(record -> record.offset() >= unread)
+                            .toList());
                 }
                 return current;
             });
+            // The new positions vouch for all earlier records, so the old ones must have held until these were read.
+            if (!before.holdIn(log, comparison.ranges(), options.topics(), intact)) {
+                return Optional.empty();
+            }
             if (result.missing() > 0 && !exhaustive) {
                 return Optional.of(result.oldest());
             }
-            // The new positions vouch for all earlier records, so the old ones must have held until these were read.
-            if (!before.holdIn(log, comparison.ranges(), options.topics())) {
-                return Optional.empty();
-            }
-            Checkpoint first = window.sweep() ? window.lastComplete() : previous;
             // An exhaustive search can find the intended duplicates of old repairs.
             boolean duplicates = result.duplicated() > 0
                     && scope.forbidsDuplicates()
                     && first.xid() >= routedSince
                     && !findings.wasRepairedSince(
                             exhaustive && result.oldest().isBefore(first.time()) ? result.oldest() : first.time());
+            long uncertain = Math.min(superseded.uncertain(), result.verified());
+            String doubt = uncertain > 0 && result.doubt().isEmpty()
+                    ? "dead-lettered rows were updated or reinserted"
+                    : result.doubt();
             Checkpoint next = new Checkpoint(
                     window.end().xid(),
                     window.end().time(),
                     window.sweep(),
-                    previous.verified() + result.verified(),
-                    previous.unverified() + result.unverified(),
+                    previous.verified() + result.verified() - uncertain,
+                    previous.unverified() + result.unverified() + uncertain,
                     previous.missing() + result.missing() + result.held());
             store.write(() -> {
                 boolean current = store.history().equals(window.history());
@@ -91,7 +111,7 @@ record WindowAudit(
                         findings.add(comparison, duplicates, result.held() > 0);
                     }
                     findings.prune();
-                    store.add(next, before, before.advance(comparison.ranges(), read), result.doubt());
+                    store.add(next, before, before.advance(comparison.ranges(), read), doubt);
                 }
                 return current;
             });

@@ -233,7 +233,7 @@ public final class Checkpoints {
             Connection connection, List<MappedTable> tables, String slot, String repairs, String condition)
             throws SQLException {
         Optional<TableId> home = AuditReading.home(
-                connection, tables.stream().map(MappedTable::id).toList());
+                connection, tables.stream().map(MappedTable::id).toList(), slot);
         if (home.isEmpty()) {
             return NONE;
         }

@@ -75,8 +75,25 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
         return entry(range).last() + 1;
     }
 
+    /** Whether a batch contains the very record that was read last in its partition. */
+    public boolean hasLastRecordIn(Range range, List<ConsumerRecord<byte[], byte[]>> batch) {
+        Entry entry = entry(range);
+        for (ConsumerRecord<?, ?> record : batch) {
+            if (record.offset() == entry.last()) {
+                return Entry.after(record).digest() == entry.digest();
+            }
+        }
+        return false;
+    }
+
     /** Whether Kafka still has what was read, apart from expiry, compaction and topics that the pipeline no longer uses. */
     public boolean holdIn(TopicLog log, List<Range> ranges, EventTopics current)
+            throws SQLException, InterruptedException {
+        return holdIn(log, ranges, current, Set.of());
+    }
+
+    /** The same, without reading the partitions that are known to be {@code intact}. */
+    public boolean holdIn(TopicLog log, List<Range> ranges, EventTopics current, Set<TopicPartition> intact)
             throws SQLException, InterruptedException {
         Set<String> existing = ranges.stream().map(Range::topicId).collect(Collectors.toSet());
         for (Map.Entry<String, Map<Integer, Entry>> topic : topics.entrySet()) {
@@ -94,7 +111,7 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
             if (entry.last() >= range.end()) {
                 return false;
             }
-            if (entry.last() >= range.start()) {
+            if (entry.last() >= range.start() && !intact.contains(range.partition())) {
                 expected.put(range.partition(), entry.digest());
                 probes.add(new Range(range.topicId(), range.partition(), entry.last(), entry.last() + 1));
             }

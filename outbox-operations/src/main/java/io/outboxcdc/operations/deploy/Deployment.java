@@ -13,9 +13,11 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.audit.RoutingChange;
 import io.outboxcdc.operations.schema.SchemaCheck;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -183,6 +185,7 @@ public final class Deployment {
         Runnable change = () -> {
             if (plan.existing().isPresent() && !plan.changes().isEmpty()) {
                 connect.put(name, request.settings());
+                reportRouting(plan.existing().get());
             }
             connector.resume();
         };
@@ -195,6 +198,16 @@ public final class Deployment {
             throw new OperationException(
                     "Connector %s is RUNNING but has delivered nothing for %d s. Check the worker's log."
                             .formatted(name, DELIVERY.toSeconds()));
+        }
+    }
+
+    private void reportRouting(ConnectorFacts previous) {
+        try {
+            if (request.database().isPresent()) {
+                RoutingChange.report(request.database().get(), previous.config(), request.settings());
+            }
+        } catch (SQLException ignored) {
+            // A deployment needs no write access, and a running monitor sees the change itself.
         }
     }
 

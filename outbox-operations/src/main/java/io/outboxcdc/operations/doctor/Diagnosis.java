@@ -37,7 +37,7 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
     public static Diagnosis ofFile(DeploymentRequest target) throws InterruptedException {
         PostgresOnly.require(Pipeline.of(target.settings()));
         Optional<Finding> outage = kafkaOutage(target);
-        return ofSettings(available(target, outage)).with(outage);
+        return ofSettings(available(target, outage)).withAudit(target).with(outage);
     }
 
     private static Diagnosis ofSettings(DeploymentRequest target) throws InterruptedException {
@@ -84,12 +84,18 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
         for (ConnectorFacts found : shards) {
             DeploymentRequest deployed = new DeploymentRequest(
                     found.name(), found.config(), target.database(), target.kafka(), target.accepted());
-            diagnoses.add(
-                    obstacle.isPresent()
-                            ? ofSettings(deployed).with(state(found)).with(obstacle)
-                            : ofDeployed(cluster, found, deployed, awaitProgress, status));
+            Diagnosis diagnosis = obstacle.isPresent()
+                    ? ofSettings(deployed).with(state(found)).with(obstacle)
+                    : ofDeployed(cluster, found, deployed, awaitProgress, status);
+            diagnoses.add(diagnosis.withAudit(deployed));
         }
         return diagnoses;
+    }
+
+    private Diagnosis withAudit(DeploymentRequest target) {
+        return findings.stream().anyMatch(finding -> finding.code().equals("DATABASE"))
+                ? this
+                : with(AuditCheck.run(target));
     }
 
     private Diagnosis with(Optional<Finding> finding) {

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.replay;
 
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.ReplayCount;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ public record ReplayPlan(List<String> blockers, long events, int rate, List<Skip
     static ReplayPlan of(ReplaySelection selection, int rate, List<MappedTable> tables, List<String> lostSlots) {
         List<String> blockers = new ArrayList<>();
         for (MappedTable table : tables) {
-            if (!ReplayMarker.fits(table)) {
+            if (!ReplayCount.fits(table)) {
                 blockers.add("Table " + table.name()
                         + " has no JSON or text headers column for the replay marker. Add one, and name it in OutboxRouter's "
                         + ColumnRole.HEADERS.option() + ".");

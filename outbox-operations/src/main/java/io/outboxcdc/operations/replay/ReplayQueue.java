@@ -5,6 +5,7 @@ import io.outboxcdc.admin.deadletter.DeadLetterJournal;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.ReplayCount;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -132,7 +133,7 @@ public final class ReplayQueue {
                                     outbox.text(ColumnRole.KEY),
                                     source.newCreatedAt(),
                                     order.values(),
-                                    ReplayMarker.count(outbox),
+                                    ReplayCount.of(outbox),
                                     refusal.apply(outbox),
                                     source.name(),
                                     condition.apply(order)));

@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.ReplayCount;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -56,7 +57,7 @@ public record RowOrder(
     String values() {
         // The commit of a replayed row is that of its replay.
         String first = "CASE WHEN (%s AND NOT %s OR %s > 0 AND %s IS NOT NULL) IS NOT TRUE THEN %s END"
-                .formatted(fromDump(), followsRegistration(), ReplayMarker.count(table), written(), xact());
+                .formatted(fromDump(), followsRegistration(), ReplayCount.of(table), written(), xact());
         return String.join(
                 ", ",
                 committed(first, written()),

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.operations.checkpoint.VerifiedHistory;
 import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.table.Transactions;
 
 import java.sql.Connection;
@@ -66,7 +67,7 @@ public final class RowSurvey {
                 CREATE,
                 source -> source.detached()
                         ? "true"
-                        : verified.lacks("event.xmin") + " OR " + ReplayMarker.isPresent(source.outbox()));
+                        : verified.lacks("event.xmin") + " OR " + ReplayCount.isPresent(source.outbox()));
         addSharedIds(outbox -> "true");
     }
 
@@ -148,7 +149,7 @@ public final class RowSurvey {
                                     TABLE,
                                     order.times(),
                                     outboxes.indexOf(outbox),
-                                    ReplayMarker.count(outbox),
+                                    ReplayCount.of(outbox),
                                     own.apply(order),
                                     outbox.idText(),
                                     outbox.text(ColumnRole.AGGREGATE_TYPE),

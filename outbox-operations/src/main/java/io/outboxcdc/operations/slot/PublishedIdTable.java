@@ -5,10 +5,10 @@ import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.VerifiedHistory;
-import io.outboxcdc.operations.replay.ReplayMarker;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.replay.Skipped;
+import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
 import io.outboxcdc.operations.topic.RecordTable;
@@ -116,7 +116,7 @@ final class PublishedIdTable {
                         Field.header("id", HeaderText.ID),
                         Field.of("delivered", "boolean", record -> !isLetter.test(record)),
                         Field.of("in_kafka", "boolean", record -> true),
-                        Field.of("replays", "int", ReplayMarker::count),
+                        Field.of("replays", "int", ReplayCount::of),
                         Field.header("letter_xact", "outbox.source.tx")));
     }
 

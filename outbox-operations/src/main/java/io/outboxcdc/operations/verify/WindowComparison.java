@@ -72,7 +72,8 @@ public final class WindowComparison implements AutoCloseable {
 
     /** Sees every batch that is read, and returns the records that may account for a row. */
     public interface Observer {
-        List<ConsumerRecord<byte[], byte[]>> accept(List<ConsumerRecord<byte[], byte[]>> batch) throws SQLException;
+        List<ConsumerRecord<byte[], byte[]>> accept(Range partition, List<ConsumerRecord<byte[], byte[]>> batch)
+                throws SQLException;
     }
 
     /** Where a type's events go, and why one may be absent there. */
@@ -231,7 +232,7 @@ public final class WindowComparison implements AutoCloseable {
             }
             int lane = lanes.indexOf(
                     new TopicPartition(batch.get(0).topic(), batch.get(0).partition()));
-            for (ConsumerRecord<byte[], byte[]> record : observer.accept(batch)) {
+            for (ConsumerRecord<byte[], byte[]> record : observer.accept(ranges.get(lane), batch)) {
                 if (wanted.get(
                         hash(HeaderText.of(record.headers(), HeaderText.ID).orElse("")))) {
                     comparison.addRecord(record, new Position(lane, record.offset()), false, uuids);

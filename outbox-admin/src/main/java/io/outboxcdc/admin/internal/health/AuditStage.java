@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.health;
 
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Observation;
@@ -7,6 +8,7 @@ import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Shard;
 
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The audit's part of the verdict. What it could not verify is neither healthy nor a fault. */
@@ -40,7 +42,7 @@ public final class AuditStage {
                 + progress.since().truncatedTo(ChronoUnit.SECONDS)
                 + " until " + Words.duration(progress.ageSeconds()) + " ago"
                 + (progress.unverified() > 0 ? "; " + progress.unverified() + " not audited: " + progress.doubt() : "")
-                + (audit.obstacle().isEmpty() ? "" : "; " + audit.obstacle())
+                + reason(audit, progress).map("; "::concat).orElse("")
                 + (audit.isStalled() ? "; retention keeps later rows" : "");
         boolean advancing = progress.ageSeconds() < AuditFacts.STALE_SECONDS && !audit.isBlocked();
         return new Stage(
@@ -49,18 +51,41 @@ public final class AuditStage {
                 detail);
     }
 
+    private static Optional<String> reason(AuditFacts audit, AuditFacts.Progress progress) {
+        if (!audit.obstacle().isEmpty()) {
+            return Optional.of(audit.obstacle());
+        }
+        if (progress.ageSeconds() >= AuditFacts.STALE_SECONDS) {
+            return Optional.of("catching up after a long transaction, a backlog or a pause");
+        }
+        return progress.verified() + progress.unverified() == 0
+                ? Optional.of("no committed event has been compared yet")
+                : Optional.empty();
+    }
+
     /** Names the events, the repair, and how to accept their loss. */
     public static String missing(AuditFacts audit, ExpectedSlot slot) {
         Shard shard = Shard.of(slot.slot());
-        String connector = slot.connector().map(ExpectedSlot.ConnectorRef::name).orElse(shard.base());
+        Finding finding = missing(
+                audit,
+                shard,
+                slot.connector().map(ExpectedSlot.ConnectorRef::name).orElse(shard.base()));
+        return finding.problem() + ". " + finding.fix();
+    }
+
+    public static Finding missing(AuditFacts audit, Shard shard, String connector) {
         String repair = shard.all().stream()
                 .map(each ->
                         shard.isPartial() ? each.connector(Shard.of(connector).base()) : connector)
                 .map(name -> "outboxctl slot recover" + CommandHints.option("--connector", name))
                 .collect(Collectors.joining("; "));
-        return "Kafka lacks " + audit.missing().describe("event") + ". Run " + repair
-                + " to replay them, or accept the loss with: UPDATE " + audit.table()
-                + " SET state = 'accepted' WHERE pipeline = '" + shard.base() + "' AND state = 'missing';";
+        return Finding.error(
+                "EVENTS_MISSING",
+                "slot " + shard.base(),
+                "Kafka lacks " + audit.missing().describe("event"),
+                "Run " + repair
+                        + " to replay them, or accept the loss with: UPDATE " + audit.table()
+                        + " SET state = 'accepted' WHERE pipeline = '" + shard.base() + "' AND state = 'missing';");
     }
 
     public static String duplicated(AuditFacts audit) {

@@ -10,6 +10,7 @@ import io.outboxcdc.sql.internal.task.RowSecurity;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -34,8 +35,10 @@ public final class AuditReading {
 
     private AuditReading() {}
 
-    /** The outbox beside which a pipeline's audit is stored. */
-    public static Optional<TableId> home(Connection connection, List<TableId> outboxes) throws SQLException {
+    /** The outbox beside which a pipeline's audit is stored: the first that has its tables, unless it has started beside another. */
+    public static Optional<TableId> home(Connection connection, List<TableId> outboxes, String slot)
+            throws SQLException {
+        List<TableId> installed = new ArrayList<>();
         CatalogReader catalog = new CatalogReader(connection);
         for (TableId outbox :
                 outboxes.stream().sorted(Comparator.comparing(TableId::sql)).toList()) {
@@ -44,10 +47,21 @@ public final class AuditReading {
                     && catalog.isReadable(state)
                     && catalog.isReadable(Sql.related(outbox, "audit_mark"))
                     && catalog.isReadable(Sql.related(outbox, "audit_event"))) {
-                return Optional.of(outbox);
+                installed.add(outbox);
             }
         }
-        return Optional.empty();
+        if (installed.size() > 1) {
+            for (TableId outbox : installed) {
+                String state = Sql.related(outbox, "audit_state").sql();
+                if (Sql.isTrue(
+                        connection,
+                        "EXISTS (SELECT FROM " + state + " WHERE pipeline = ?)",
+                        Shard.of(slot).base())) {
+                    return Optional.of(outbox);
+                }
+            }
+        }
+        return installed.stream().findFirst();
     }
 
     /** The problem and its fix, if row-level security can hide rows of the tables with these suffixes. */
@@ -60,7 +74,7 @@ public final class AuditReading {
     }
 
     public static AuditFacts read(Connection connection, List<TableId> outboxes, String slot) throws SQLException {
-        Optional<TableId> home = home(connection, outboxes);
+        Optional<TableId> home = home(connection, outboxes, slot);
         if (home.isEmpty()) {
             return AuditFacts.notAudited(NOT_INSTALLED);
         }

@@ -41,6 +41,17 @@ class AuditStageTest {
                 .isEqualTo(health);
     }
 
+    @ParameterizedTest
+    @CsvSource({"900, 5, catching up", "20, 0, no committed event"})
+    void aStageThatIsNotMonitoredSaysWhyEvenWithoutAnObstacle(double age, long verified, String reason) {
+        Progress progress = new Progress(Instant.EPOCH, age, verified, 0, "", false);
+
+        Stage stage = AuditStage.of(new AuditFacts(Optional.of(progress), "", Events.NONE, Events.NONE, ""), SLOT);
+
+        assertThat(stage.health()).isEqualTo(Health.NOT_MONITORED);
+        assertThat(stage.detail()).contains(reason);
+    }
+
     @Test
     void aLossOutlastsTheAuditAndNamesItsOwnPipeline() {
         Events missing = new Events(7, List.of("a\u001b[2J", "b"));
