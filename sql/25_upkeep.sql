@@ -343,7 +343,7 @@ $lacks$;
 
 -- The last complete checkpoint of the slowest audit, after which rows must stay; NULLs without an audit. A monitor raises
 -- an alert while its audit is stalled. An audit that no monitor runs is ignored once it has delayed retention by a week.
--- "released" is a SQL condition, on the alias "event", for earlier rows that were held and have not been compared since.
+-- "released" is a query for the ids of earlier rows that were held and have not been compared since.
 -- Call it before outbox_slots_behind, which then sees the findings that were stored with the checkpoint.
 CREATE OR REPLACE FUNCTION public.outbox_audited(OUT before_xid bigint, OUT taken_at timestamptz, OUT reason text, OUT released text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $audited$
@@ -351,15 +351,15 @@ DECLARE
     audit record;
     latest record;
 BEGIN
-    released := 'false';
+    released := 'SELECT NULL::text AS event_id WHERE false';
     FOR audit IN
         SELECT * FROM public.outbox_audits() WHERE checked_at > now() - interval '7 days' - (SELECT retention FROM public.outbox_upkeep)
     LOOP
         EXECUTE format('SELECT before_xid, taken_at FROM %s WHERE pipeline = $1 AND complete AND xmin = written_xid
             ORDER BY 1 DESC LIMIT 1', audit.marks) INTO latest USING audit.pipeline;
         CONTINUE WHEN latest.before_xid IS NULL;
-        released := format('%s OR EXISTS (SELECT FROM %s AS entry WHERE pipeline = %L AND event_id = event.id::text
-            AND state IN (''held'', ''missing'') AND coalesce(released_xid >= %s, true) OFFSET 0)',
+        released := format('%s UNION ALL SELECT event_id FROM %s WHERE pipeline = %L
+            AND state IN (''held'', ''missing'') AND coalesce(released_xid >= %s, true)',
             released, audit.events, audit.pipeline, latest.before_xid);
         CONTINUE WHEN latest.before_xid >= before_xid;
         before_xid := latest.before_xid;
@@ -485,6 +485,7 @@ DECLARE
     batch tid[];
     audited record;
     oldest_xid bigint;
+    released text;
     was_held boolean;
 BEGIN
     deleted := 0;
@@ -494,6 +495,7 @@ BEGIN
         RETURN;
     END IF;
     SELECT * INTO audited FROM public.outbox_audited();
+    released := format('EXISTS (SELECT FROM (%s) AS entry WHERE event_id = event.id::text OFFSET 0)', audited.released);
     kept_because := coalesce(
         (SELECT 'the polling relay publishes the outbox, and deletes published rows itself' FROM pg_attribute
          WHERE attrelid = 'public.outbox'::regclass AND attname = 'published_at' AND NOT atthasdef),
@@ -527,7 +529,7 @@ BEGIN
     -- negative age means that the row is newer than this transaction, and may not be delivered yet.
     EXECUTE format('SELECT ARRAY(SELECT ctid FROM public.outbox AS event
         WHERE created_at < $1 AND (age(xmin) < -1000000000 OR $2 - age(xmin) < $3) AND %s AND NOT (%s)
-        ORDER BY created_at LIMIT $4 FOR UPDATE SKIP LOCKED)', not_kept, audited.released)
+        ORDER BY created_at LIMIT $4 FOR UPDATE SKIP LOCKED)', not_kept, released)
     INTO batch USING now() - settings.retention, my_xid,
         CASE WHEN audited.before_xid < mark.confirmed_before THEN audited.before_xid ELSE mark.confirmed_before END, settings.batch_rows;
     PERFORM public.outbox_note_large_rows('public.outbox', batch);
@@ -535,7 +537,7 @@ BEGIN
     GET DIAGNOSTICS deleted = ROW_COUNT;
     IF deleted = 0 AND EXISTS (SELECT FROM public.outbox WHERE created_at < now() - settings.retention) THEN
         EXECUTE format('SELECT $2 - age(xmin), %s FROM public.outbox AS event WHERE created_at < $1 AND %s ORDER BY created_at LIMIT 1',
-            audited.released, not_kept)
+            released, not_kept)
         INTO oldest_xid, was_held USING now() - settings.retention, my_xid;
         kept_because := CASE
             WHEN oldest_xid IS NULL OR batch <> '{}' THEN public.outbox_kept_reason()

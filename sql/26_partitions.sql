@@ -102,7 +102,7 @@ $make$;
 -- or if a slot is missing or lost, because that slot's undelivered events must be replayed from the outbox.
 -- "statement" detaches the partition without blocking writers, and must run outside a transaction. If it is NULL, calling
 -- outbox_detach_partition is enough.
--- It is also NULL until the audit, which reads only attached partitions, has compared every row.
+-- It is also NULL until the audit has compared every row.
 -- Locks: ACCESS EXCLUSIVE on this partition only, which does not block inserts of current events.
 CREATE OR REPLACE FUNCTION public.outbox_close_partition(OUT closed name, OUT statement text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = off AS $close$
@@ -183,6 +183,22 @@ BEGIN
 END
 $close$;
 
+-- Lets the monitor read the same columns of a detached partition as of the outbox, so that it can audit released events.
+CREATE OR REPLACE FUNCTION public.outbox_show_partition(sealed name) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $show$
+DECLARE
+    source constant regclass := format('public.%I', sealed)::regclass;
+    readable text;
+BEGIN
+    SELECT string_agg(quote_ident(attname), ', ') INTO readable FROM pg_attribute o JOIN pg_attribute p USING (attname)
+    WHERE o.attrelid = 'public.outbox'::regclass AND p.attrelid = source AND attname IN ('id', 'aggregate_type', 'aggregate_id', 'created_at')
+      AND has_column_privilege(to_regrole('outbox_monitor')::oid, o.attrelid, o.attnum, 'SELECT');
+    IF readable IS NOT NULL AND EXISTS (SELECT FROM public.outbox_audits()) THEN
+        EXECUTE format('GRANT SELECT (%s) ON %s TO outbox_monitor', readable, source);
+    END IF;
+END
+$show$;
+
 -- Detaches a closed partition if it is still attached, and seals it.
 -- Locks: detaching takes ACCESS EXCLUSIVE on the outbox, which blocks writers until this transaction ends. If the lock is
 -- not granted within lock_timeout_ms, the function fails with lock_not_available.
@@ -209,6 +225,7 @@ BEGIN
         EXECUTE format('ALTER TABLE public.outbox DETACH PARTITION public.%I %s', closed,
             CASE WHEN pending THEN 'FINALIZE' END);
     END IF;
+    PERFORM public.outbox_show_partition(closed);
     position := pg_current_wal_insert_lsn();
     UPDATE public.outbox_partition SET sealed_at = now(), sealed_lsn = position, kept_because = NULL, kept_since = NULL
     WHERE partition_name = closed AND sealed_lsn IS NULL;
@@ -223,7 +240,8 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $reduce$
 DECLARE
     source constant regclass := format('public.%I', sealed)::regclass;
     kept constant text := format('EXISTS (SELECT FROM (%s) AS kept WHERE event.id = CASE
-        WHEN kept.event_id ~ ''^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'' THEN kept.event_id::uuid END)', public.outbox_kept_query());
+        WHEN kept.event_id ~ ''^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'' THEN kept.event_id::uuid END)',
+        public.outbox_kept_query() || ' UNION ALL ' || (SELECT released FROM public.outbox_audited()));
     needed boolean;
 BEGIN
     EXECUTE format('SELECT EXISTS (SELECT FROM %s AS event WHERE %s)', source, public.outbox_altered_rows()) INTO needed;
@@ -249,6 +267,7 @@ BEGIN
         FROM %s AS event WHERE %s ORDER BY created_at, cmin::text::bigint, ctid', source::oid, source, kept);
     EXECUTE format('DROP TABLE %s', source);
     EXECUTE format('ALTER TABLE public.outbox_reduced_copy RENAME TO %I', sealed);
+    PERFORM public.outbox_show_partition(sealed);
     PERFORM public.outbox_note_large_rows(format('public.%I', sealed)::regclass, NULL);
     RETURN true;
 END
@@ -330,11 +349,12 @@ $kept$;
 
 CALL public.outbox_adopt(ARRAY['public.outbox_partition'], ARRAY[
     'public.outbox_make_partitions(text)', 'public.outbox_close_partition()', 'public.outbox_detach_partition(name)',
-    'public.outbox_drop_partitions()', 'public.outbox_note_kept(name, text)', 'public.outbox_reduce_partition(name)']);
+    'public.outbox_drop_partitions()', 'public.outbox_note_kept(name, text)', 'public.outbox_reduce_partition(name)',
+    'public.outbox_show_partition(name)']);
 
 REVOKE ALL ON FUNCTION public.outbox_make_partitions(text), public.outbox_close_partition(),
     public.outbox_detach_partition(name), public.outbox_drop_partitions(), public.outbox_note_kept(name, text),
-    public.outbox_reduce_partition(name) FROM PUBLIC;
+    public.outbox_reduce_partition(name), public.outbox_show_partition(name) FROM PUBLIC;
 GRANT SELECT ON public.outbox_partition TO outbox_monitor;
 
 -- Create the initial partitions, so that the outbox accepts inserts.

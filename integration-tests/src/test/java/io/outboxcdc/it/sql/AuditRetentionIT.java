@@ -122,24 +122,44 @@ class AuditRetentionIT extends AuditedDatabase {
         assertThat(missing()).isEmpty();
     }
 
-    @Test
-    void aRowThatExpiredWhileItWasHeldStaysUntilItsReleaseIsCompared() throws Exception {
-        start();
-        List<String> held = database.query(insert("order", 2, "now() - interval '8 days'"));
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "day"})
+    void aRowThatExpiredWhileItWasHeldStaysUntilItsReleaseIsCompared(String partitionBy) throws Exception {
+        Upkeep upkeep = Upkeep.of(database, partitionBy);
+        String table = partitionBy.equals("day") ? upkeep.pastPartition(30) : "outbox";
+        // The topic's retention is shorter than the hold.
+        kafka.publish(ORDERS, List.of("expired"));
+        kafka.topic(ORDERS).expire();
+        audit = newAudit(Audit.SMALL_TABLE_BYTES);
+        round();
+        List<String> held = database.query(insert("order", 2, "now() - interval '30 days'"));
         database.run(
                 "INSERT INTO outbox_held (slot_name, hold_key, aggregate_type, aggregate_id, place, event_id, source_lsn, added_step)"
                         + " SELECT 'outbox', id, 'order', aggregate_id, 1, id, '0', 1 FROM outbox");
         settle();
+        maintain();
+
         database.run("DELETE FROM outbox_held");
         kafka.publish(ORDERS, held.subList(0, 1));
-        for (int n = 0; n < 3; n++) {
-            deleteOld();
-        }
+        maintain();
 
         assertThat(missing()).containsExactly(held.get(1));
+        maintain();
+        assertThat(database.query("SELECT id FROM " + table)).contains(held.get(1));
         kafka.publish(ORDERS, held.subList(1, 2));
         settle();
+        maintain();
         awaitAllDeleted();
+        assertThat(database.query("SELECT 1 FROM pg_class WHERE relname = 'outbox_past_30'"))
+                .isEmpty();
+    }
+
+    /** Enough runs to confirm a mark or a sealed partition, and then to remove its rows. */
+    private void maintain() throws SQLException {
+        for (int n = 0; n < 3; n++) {
+            confirm("%");
+            database.run("CALL outbox_maintain()");
+        }
     }
 
     private void addOutboxThatSortsFirst() throws SQLException {

@@ -1,19 +1,30 @@
 package io.outboxcdc.operations.audit;
 
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.HoldTables;
 import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.verify.WindowComparison.Rows;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Events that were held when their own window was compared. A release does not change their rows, so they are added to a later window.
  * Their entries outlast that window, in case Kafka loses its records.
  */
 record ReleasedEvents(AuditStore store, AuditScope scope, Window window) {
+
+    private static final String DETACHED = """
+            SELECT name FROM %s, format('%%I.%%I', ?, partition_name) AS name
+            WHERE dropped_at IS NULL AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = to_regclass(name) AND NOT inhdetachpending)
+                AND ?::text[] <@ ARRAY(SELECT attname::text FROM pg_attribute
+                    WHERE attrelid = to_regclass(name) AND has_column_privilege(attrelid, attnum, 'SELECT'))""";
 
     /** Assigns the events that no longer wait to this window, and returns their rows. Call it before Kafka is read. */
     List<Rows> rows(long routedSince) throws SQLException {
@@ -37,12 +48,36 @@ record ReleasedEvents(AuditStore store, AuditScope scope, Window window) {
         if (!Sql.isTrue(store.connection(), "EXISTS (SELECT" + due + ")")) {
             return List.of();
         }
-        return scope.tables().stream()
-                .map(outbox -> new Rows(
-                        outbox,
-                        hasId(outbox, due) + " AND " + window.earlierRows(outbox),
-                        Boolean.toString(xid >= routedSince)))
-                .toList();
+        String routed = Boolean.toString(xid >= routedSince);
+        List<Rows> rows = new ArrayList<>();
+        for (MappedTable outbox : scope.tables()) {
+            rows.add(new Rows(outbox, hasId(outbox, due) + " AND " + window.earlierRows(outbox), routed, true));
+            for (String name : detachedPartitions(outbox)) {
+                MappedTable partition = new MappedTable(outbox.id(), name, outbox.router(), outbox.columns());
+                rows.add(new Rows(partition, hasId(outbox, due), routed, true));
+            }
+        }
+        return rows;
+    }
+
+    /** The readable ones. A hold can outlast the retention period. */
+    private List<String> detachedPartitions(MappedTable outbox) throws SQLException {
+        TableId partitions = Sql.related(outbox.id(), "partition");
+        if (!Sql.exists(store.connection(), partitions, "sealed_lsn")
+                || !new CatalogReader(store.connection()).isReadable(partitions)) {
+            return List.of();
+        }
+        String[] columns = Stream.concat(
+                        Stream.of(ColumnRole.ID, ColumnRole.AGGREGATE_TYPE, ColumnRole.KEY)
+                                .map(outbox::column),
+                        outbox.timeColumn().stream())
+                .map(CatalogTable.Column::name)
+                .toArray(String[]::new);
+        return Sql.texts(
+                store.connection(),
+                DETACHED.formatted(partitions.sql()),
+                outbox.id().schema(),
+                columns);
     }
 
     /** Uses the primary key's index for UUIDs. */

@@ -77,7 +77,7 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
                     : " AND " + name + " >= " + floor(start(), column);
         }
         return new WindowComparison.Rows(
-                table, "(" + selected + ") AND " + xid + " < " + end.xid(), xid + " >= " + routedSince);
+                table, "(" + selected + ") AND " + xid + " < " + end.xid(), xid + " >= " + routedSince, false);
     }
 
     /** A condition for the rows that earlier windows have compared. */

@@ -44,8 +44,9 @@ public final class WindowComparison implements AutoCloseable {
      * SQL conditions on a table.
      *
      * @param routed the rows to which the connector's current configuration applied
+     * @param recent whether their records follow {@link Search#recentStart} regardless of their age
      */
-    public record Rows(MappedTable table, String selected, String routed) {}
+    public record Rows(MappedTable table, String selected, String routed, boolean recent) {}
 
     /**
      * Where records are expected.
@@ -121,7 +122,10 @@ public final class WindowComparison implements AutoCloseable {
         connection.setAutoCommit(false);
         Sql.execute(connection, "SET LOCAL lock_timeout = '5s'; SET LOCAL jit = off");
         for (Rows each : rows) {
-            readRows(connection, each, micros -> time(micros).isAfter(search.recent()) ? ofRecent : ofOlder);
+            readRows(
+                    connection,
+                    each,
+                    micros -> each.recent() || time(micros).isAfter(search.recent()) ? ofRecent : ofOlder);
         }
         connection.setAutoCommit(true);
         readRecords(tables, search.start(), observer);
