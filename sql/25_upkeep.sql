@@ -161,7 +161,7 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
     WITH server AS MATERIALIZED (
         SELECT coalesce(
                 public.outbox_try_read('SELECT extract(epoch FROM stats_reset) FROM pg_stat_wal'),
-                -- A crash resets this one too.
+                -- Fall back on the background writer statistics, which a crash resets too.
                 public.outbox_try_read('SELECT extract(epoch FROM stats_reset) FROM pg_stat_bgwriter'),
                 extract(epoch FROM pg_postmaster_start_time())::text) AS stats_reset,
             public.outbox_try_read('SELECT system_identifier FROM pg_control_system()')::bigint AS system_identifier,
@@ -176,7 +176,7 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
             WHEN r.counted_since = found.counted_since AND found.transactions < r.transactions THEN true
             WHEN r.counted_since = found.counted_since AND found.transactions = r.transactions
                 AND found.unread_lsn > r.unread_lsn THEN true
-            -- OIDs cannot be compared on the first run, or with those of another server.
+            -- The publication's OID cannot be compared on the first run, or with one recorded on another server.
             WHEN r.publication_oid IS NULL THEN false
             WHEN NOT coalesce(r.system_identifier = found.system_identifier, r.counted_since = found.counted_since, false)
                 THEN false
@@ -295,7 +295,7 @@ BEGIN
             WHEN EXISTS (SELECT FROM public.outbox_large_row l
                 WHERE l.event_id = event.id::text AND l.row_xmin = event.xmin::text) THEN false
             WHEN pg_column_size(event.*) > $1 THEN true
-            WHEN pg_typeof(payload) = ''bytea''::regtype -- hexadecimal here, Base64 in a dead letter
+            WHEN pg_typeof(payload) = ''bytea''::regtype -- bytes are hexadecimal here, but Base64 in a dead letter
                 THEN octet_length(concat(aggregate_id, headers)) + octet_length(concat(payload)) / 3 * 2 > $1
             WHEN octet_length(payload::text) > $1 THEN true
             ELSE octet_length(to_json(concat(aggregate_id, headers, payload))::text) > $1 END
@@ -304,7 +304,8 @@ END
 $large$;
 
 -- The audits of the registered slots, with their tables from 57_audit.sql, which is optional. A connector with several outboxes
--- has one audit, which can be stored beside another outbox. Only the owner's tables are read, since others could run any code.
+-- has one audit, which can be stored beside another outbox. Only the owner's tables are read, since querying another role's
+-- object could run that role's code.
 CREATE OR REPLACE FUNCTION public.outbox_audits()
 RETURNS TABLE (pipeline text, checked_at timestamptz, marks regclass, events regclass)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $audits$
@@ -386,7 +387,8 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
                 WHEN public.outbox_lacks_events(r.slot_name) THEN 'has events that the audit found missing from Kafka'
                 WHEN wanted > coalesce(s.confirmed_flush_lsn, '0/0') THEN
                     format('has confirmed %s, not yet %s', coalesce(s.confirmed_flush_lsn, '0/0'), wanted)
-                -- An idle slot may have been advanced or recreated. The connector rules that out when it starts.
+                -- An inactive slot may have been advanced or recreated, so trust only the position that its connector recorded.
+                -- An active slot was checked by the connector when it started.
                 WHEN NOT s.active AND r.delivered_at > r.registered_at AND wanted > r.delivered_lsn THEN
                     format('is inactive, and its connector recorded delivery up to %s, not yet %s', r.delivered_lsn, wanted)
             END AS problem
@@ -419,7 +421,7 @@ BEGIN
     IF mark.column_versions IS DISTINCT FROM seen.column_versions THEN
         mark.columns_lsn := pg_current_wal_insert_lsn();
     ELSIF mark.columns_lsn IS NOT NULL AND mark.timeline = seen.timeline AND public.outbox_slots_behind(mark.columns_lsn) IS NULL THEN
-        -- Safe across a failover: a standby that replays this update also has the earlier entries in outbox_kept_row.
+        -- This is safe across a failover: a standby that replays this update also has the earlier entries in outbox_kept_row.
         mark.columns_lsn := NULL;
     END IF;
     suspect := CASE

@@ -102,7 +102,7 @@ $make$;
 -- or if a slot is missing or lost, because that slot's undelivered events must be replayed from the outbox.
 -- "statement" detaches the partition without blocking writers, and must run outside a transaction. If it is NULL, calling
 -- outbox_detach_partition is enough.
--- It is also NULL until the audit has compared every row.
+-- "closed" is also NULL until the audit has compared every row.
 -- Locks: ACCESS EXCLUSIVE on this partition only, which does not block inserts of current events.
 CREATE OR REPLACE FUNCTION public.outbox_close_partition(OUT closed name, OUT statement text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = off AS $close$
@@ -166,7 +166,7 @@ BEGIN
         PERFORM public.outbox_note_kept(oldest.partition_name, 'not closed, it is in use: ' || problem);
         RETURN;
     END IF;
-    -- At a higher isolation level the scan's snapshot is older than its lock, so the next run repeats it.
+    -- Above READ COMMITTED, the scan's snapshot predates its lock and can miss rows, so the next run scans again.
     IF unaudited OR NOT unaudited AND NOT is_closed AND current_setting('transaction_isolation') <> 'read committed' THEN
         PERFORM public.outbox_note_kept(oldest.partition_name,
             'not sealed: ' || CASE WHEN unaudited THEN audited.reason ELSE 'it was closed in this run' END);
@@ -327,8 +327,8 @@ BEGIN
         RETURN NEXT;
     END LOOP;
 
-    -- Bound the audit tables here, because every maintenance run ends with this function.
-    -- A large row that still exists is noted again before it is removed.
+    -- Prune the bookkeeping tables here, because every maintenance run ends with this function. Pruning outbox_large_row is safe:
+    -- retention lists a large row again before it would delete it.
     DELETE FROM public.outbox_large_row WHERE changed_at < now() - interval '30 days' AND checked_for <> '{}';
     DELETE FROM public.outbox_partition p USING public.outbox_upkeep u
     WHERE p.dropped_at < now() - u.retention AND p.range_to < (

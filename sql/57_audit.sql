@@ -23,9 +23,9 @@ BEGIN
         checked_at timestamptz NOT NULL DEFAULT now(),
         obstacle   text        NOT NULL DEFAULT '', -- why the last round stored no checkpoint
         routing    uuid,                            -- a digest of the connector's transforms and filters
-        routed_xid bigint      DEFAULT 0,           -- they apply from this transaction; NULL just after a change
+        routed_xid bigint      DEFAULT 0,           -- the first transaction with that routing; NULL just after a change
         tasks      jsonb       NOT NULL DEFAULT '{}', -- by slot: the digest with which OutboxConnector last started
-        doubt      text        NOT NULL DEFAULT '', -- why events last could not be verified
+        doubt      text        NOT NULL DEFAULT '', -- the latest reason why events could not be verified
         doubted_at timestamptz
     );
 
@@ -36,7 +36,7 @@ BEGIN
         complete    boolean     NOT NULL, -- false: backdated rows since the last complete checkpoint were not read
         verified    bigint      NOT NULL, -- the counts are totals since the first checkpoint
         unverified  bigint      NOT NULL,
-        missing     bigint      NOT NULL, -- missing or held when they were compared
+        missing     bigint      NOT NULL, -- events that were missing or held when they were compared
         stored_at   timestamptz NOT NULL DEFAULT clock_timestamp(),
         starts      jsonb       NOT NULL, -- the records of later transactions are after these offsets
         ends        jsonb       NOT NULL, -- the verified records are before these offsets

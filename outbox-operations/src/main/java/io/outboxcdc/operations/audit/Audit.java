@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  */
 public final class Audit {
 
-    /** Tables up to this size are swept in every round. */
+    /** Tables up to this size are scanned in full in every round. */
     public static final long SMALL_TABLE_BYTES = 32L << 20;
 
     private static final Map<String, String> SESSION = Map.of(
@@ -42,7 +42,7 @@ public final class Audit {
             "prepareThreshold",
             "0");
 
-    /** A mark is valid only while the checkpoints from before it are unchanged. */
+    /** The end of the next window to compare. It is valid only while the stored checkpoints still equal {@code history}. */
     private record Pending(List<Checkpoint> history, Mark mark, boolean afterLoss) {}
 
     private final DatabaseAddress database;
@@ -106,7 +106,8 @@ public final class Audit {
             boolean compared =
                     due.isPresent() && obstacle.isEmpty() && compare(store, scope, log, due.get(), routedSince);
             if (!compared && fallBack(store, history, log, topics)) {
-                // The slots have already confirmed these rows, and the loss may have stopped the connector.
+                // Compare up to the former last checkpoint instead of taking a new mark. The slots have already
+                // confirmed those rows, and the loss may have stopped the connector.
                 pending = Optional.of(new Pending(
                         history.stream().filter(store.history()::contains).toList(),
                         Mark.of(connection, history.get(history.size() - 1)),
@@ -162,7 +163,10 @@ public final class Audit {
         pending = Optional.of(new Pending(history, mark.tryToClose(store.connection()), false));
     }
 
-    /** Deletes the checkpoints whose records Kafka has lost, and returns whether there were any. The first one has no records. */
+    /**
+     * Deletes the checkpoints whose records Kafka has lost, and returns whether there were any. The first checkpoint covers no
+     * records, so it always stays.
+     */
     private static boolean fallBack(AuditStore store, List<Checkpoint> history, TopicLog log, EventTopics topics)
             throws SQLException, InterruptedException {
         List<Range> ranges = log.ranges();

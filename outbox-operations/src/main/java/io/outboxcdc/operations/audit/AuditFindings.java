@@ -29,7 +29,7 @@ record AuditFindings(AuditStore store, AuditScope scope) {
     /** Longer ids could exceed the size of an index entry. */
     private static final int MAX_ID_LENGTH = 500;
 
-    /** A missing event stays so until it is cleared, and an accepted one for good. */
+    /** Adds findings. It never overwrites the state of a missing event, or of one whose loss was accepted. */
     private static final String ADD = """
             INSERT INTO %s AS event (pipeline, state, event_id) SELECT DISTINCT ?::text, ?::text, unnest(?::text[])
             ON CONFLICT (pipeline, event_id) DO UPDATE SET state = excluded.state, found_at = now(), released_xid = NULL
@@ -42,7 +42,7 @@ record AuditFindings(AuditStore store, AuditScope scope) {
                 store.pipeline());
     }
 
-    /** Only a new record clears a finding. Deleting the event's row does not. */
+    /** Clears the findings of events whose records have arrived. Deleting an event's row does not clear its finding. */
     void clear(List<ConsumerRecord<byte[], byte[]>> arrived) throws SQLException {
         List<String> ids = arrived.stream()
                 .flatMap(record -> HeaderText.of(record.headers(), HeaderText.ID).stream())
@@ -52,7 +52,7 @@ record AuditFindings(AuditStore store, AuditScope scope) {
         store.write(() -> deleteMissing(ids));
     }
 
-    /** Call it within {@link AuditStore#write}. */
+    /** Stores findings. Call it within {@link AuditStore#write}. */
     void add(WindowComparison comparison, boolean withDuplicates, boolean withHeld) {
         Map<String, List<String>> byState = new HashMap<>();
         comparison.report((finding, id, place) -> {
@@ -110,7 +110,7 @@ record AuditFindings(AuditStore store, AuditScope scope) {
         return false;
     }
 
-    /** A row that was created after a discard is a new attempt. */
+    /** The SQL condition that an event has no row newer than its discard. Such a row would be a new attempt. */
     private static String withoutNewRow(MappedTable outbox, DeadLetterJournal journal) {
         String discarded =
                 outbox.idAmong("SELECT event_id FROM " + journal.table().sql() + " WHERE state = 'discarded'");

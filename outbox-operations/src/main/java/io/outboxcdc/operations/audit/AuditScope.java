@@ -118,7 +118,10 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
                         .isPresent());
     }
 
-    /** Other ids may be reused by another pipeline that writes the same topic. */
+    /**
+     * Whether duplicates are faults. That needs exactly-once delivery and UUIDs, because another pipeline that writes the same
+     * topic may reuse other ids.
+     */
     boolean forbidsDuplicates() {
         return pipeline.requiresExactlyOnce() && tables.stream().allMatch(MappedTable::hasUuids);
     }

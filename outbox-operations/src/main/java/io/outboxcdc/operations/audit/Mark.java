@@ -22,7 +22,10 @@ record Mark(long xid, Instant time, String server, Optional<String> closedAt) {
 
     private static final String SERVER = "extract(epoch FROM pg_postmaster_start_time())::text";
 
-    /** Includes prepared transactions. A subtransaction has a higher id than its parent, so it needs no check of its own. */
+    /**
+     * Checks that all earlier transactions have ended, including prepared ones. A subtransaction has a higher id than its parent,
+     * so it needs no check of its own.
+     */
     private static final String CLOSE = """
             SELECT pg_current_wal_insert_lsn()::text WHERE NOT EXISTS (
                 SELECT FROM pg_snapshot_xip(pg_current_snapshot()) AS running WHERE running::text::bigint < ?
@@ -37,7 +40,7 @@ record Mark(long xid, Instant time, String server, Optional<String> closedAt) {
     private static final String CONFIRMED =
             "SELECT confirmed_flush_lsn >= ?::pg_lsn FROM pg_replication_slots WHERE slot_name = ? AND database = current_database()";
 
-    /** Call it in a new transaction, and commit that before {@link #tryToClose}. */
+    /** Takes a mark. Call it in a new transaction, and commit that before {@link #tryToClose}. */
     static Mark take(Connection connection) throws SQLException {
         return Sql.list(
                         connection,
@@ -70,7 +73,7 @@ record Mark(long xid, Instant time, String server, Optional<String> closedAt) {
                         Sql.texts(connection, CLOSE, xid).stream().findFirst());
     }
 
-    /** Why an earlier row may still be in flight. */
+    /** What the audit must wait for before it compares the rows up to this mark; empty if they are all confirmed. */
     Optional<String> obstacle(Connection connection, String pipeline) throws SQLException {
         if (closedAt.isEmpty()) {
             return Optional.of(AuditFacts.WAITING + "an open write transaction"

@@ -60,7 +60,7 @@ record ReleasedEvents(AuditStore store, AuditScope scope, Window window) {
         return rows;
     }
 
-    /** The readable ones. A hold can outlast the retention period. */
+    /** The detached partitions that this role can read. They matter because a hold can outlast the retention period. */
     private List<String> detachedPartitions(MappedTable outbox) throws SQLException {
         TableId partitions = Sql.related(outbox.id(), "partition");
         if (!Sql.exists(store.connection(), partitions, "sealed_lsn")

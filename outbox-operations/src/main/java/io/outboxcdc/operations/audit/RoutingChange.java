@@ -14,12 +14,18 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
-/** Tells the audit that a connector's transforms or filters change. Debezium's connector class does not, and the monitor may be down. */
+/**
+ * Tells the audit that a connector's transforms or filters change. Debezium's connector class does not report that itself, and
+ * the monitor may be down.
+ */
 public final class RoutingChange {
 
     private RoutingChange() {}
 
-    /** Absent events that have not been compared yet then count as not audited. Does nothing if the routing is the same. */
+    /**
+     * Records the change. Absent events that have not been compared yet then count as not audited. Does nothing if the routing is
+     * the same.
+     */
     public static void report(DatabaseAddress database, Map<String, String> before, Map<String, String> after)
             throws SQLException {
         Pipeline pipeline = Pipeline.of(after);

@@ -79,7 +79,7 @@ final class SupersededRecords {
     }
 
     /**
-     * The batch without them.
+     * Returns the batch without its superseded records.
      *
      * @param start the records of rows that were created in the window are at or after this offset
      * @param first the same for all its rows, including backdated ones
@@ -117,7 +117,7 @@ final class SupersededRecords {
                 : (earlier && row.sharesId()) || ReplayCount.of(record) < row.replays();
     }
 
-    /** Of several rows with one id, the least replayed one, whose record must count too. */
+    /** Looks up the rows by id. If several share an id, it takes the least replayed one, whose record must count too. */
     private Map<String, Row> rows(List<String> ids) throws SQLException {
         Map<String, Row> rows = new HashMap<>();
         if (!ids.isEmpty()) {

@@ -91,7 +91,7 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
         return "(" + end.xid() + "::bigint + age('" + (end.xid() & 0xFFFF_FFFFL) + "'::xid) - age(xmin))";
     }
 
-    /** In the column's own type, so that its index and partition pruning apply. */
+    /** SQL for the window's earliest creation time. It has the column's own type, so that its index and partition pruning apply. */
     private static String floor(Checkpoint start, CatalogTable.Column column) {
         return "(" + Sql.timestamp(start.time().minus(SLACK))
                 + (MappedTable.hasTimeZone(column) ? ")" : " AT TIME ZONE 'UTC')");

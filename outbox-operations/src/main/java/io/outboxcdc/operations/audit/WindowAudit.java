@@ -80,7 +80,8 @@ record WindowAudit(
                 }
                 return current;
             });
-            // The new positions vouch for all earlier records, so the old ones must have held until these were read.
+            // The new positions certify all earlier records, so check that Kafka lost none of those during the
+            // comparison.
             if (!before.holdIn(log, comparison.ranges(), options.topics(), intact)) {
                 return Optional.empty();
             }

@@ -24,7 +24,10 @@ final class WindowReplays {
 
     private WindowReplays() {}
 
-    /** Reads the headers only of rows that a repair has reinserted. {@link #NONE} if the window has none, or they are unreadable. */
+    /**
+     * SQL for a row's replay count, which reads the headers only of rows that a repair has reinserted. Returns {@link #NONE} if
+     * the window has no such row, or the headers are unreadable.
+     */
     static String of(Connection connection, MappedTable table, Window window) throws SQLException {
         TableId origins = DeadLetterJournal.beside(table.id(), "_origin");
         String repairs = " FROM " + origins.sql() + " WHERE " + window.rowXid() + " >= "

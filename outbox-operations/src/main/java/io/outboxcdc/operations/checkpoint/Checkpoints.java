@@ -43,14 +43,14 @@ public final class Checkpoints {
     /**
      * A row of {@code outbox_audit_mark}.
      *
-     * @param storedBy a transaction that began after all the compared ones had been delivered
+     * @param storedBy the transaction that stored it, which began after all compared rows had been delivered
      * @param unproven the total of rows without a record, and of repairs
      */
     record Stored(long xid, long storedBy, Instant storedAt, long unproven, String starts, String ends) {}
 
     public static final Checkpoints NONE = new Checkpoints(List.of());
 
-    /** Rows store 32 bits of their transaction id, which cannot be compared with a much older checkpoint. */
+    /** Selects the complete checkpoints. Very old ones are omitted, because rows store only 32 bits of their transaction id. */
     private static final String COMPLETE = """
             WITH repair (xact) AS MATERIALIZED (%s)
             SELECT before_xid, before_xid + age(before_xid::text::xid8::xid) - age(written_xid), stored_at,
@@ -60,7 +60,10 @@ public final class Checkpoints {
                 AND pg_snapshot_xmax(pg_current_snapshot())::text::bigint - before_xid BETWEEN 0 AND 1000000000 AND %s
             ORDER BY 1""";
 
-    /** A rename, or attaching an existing table, brings in rows of old transactions that the audit has not seen. */
+    /**
+     * Excludes checkpoints from before a table change. A rename, or attaching an existing table, brings in rows of old
+     * transactions that the audit has not seen.
+     */
     private static final String SAME_TABLE = """
              AND NOT EXISTS (
                 SELECT FROM (
@@ -78,7 +81,10 @@ public final class Checkpoints {
         this.oldestFirst = oldestFirst;
     }
 
-    /** For choosing where to read. The first checkpoint is omitted, because it waited for no delivery. */
+    /**
+     * Reads the checkpoints from which a command may start to read. The first one is omitted, because it was stored without
+     * waiting for delivery.
+     */
     public static Checkpoints read(Connection connection, List<MappedTable> tables, List<String> slots)
             throws SQLException {
         return slots.stream().map(slot -> Shard.of(slot).base()).distinct().count() == 1
@@ -86,7 +92,7 @@ public final class Checkpoints {
                 : NONE;
     }
 
-    /** For leaving rows out of a recovery: only those that were taken of these very tables, with today's routing. */
+    /** Reads the checkpoints by which a recovery may skip rows: only those taken of these same tables, with the current routing. */
     public static Checkpoints ofCurrentRouting(
             Connection connection, List<MappedTable> tables, String slot, Pipeline pipeline) throws SQLException {
         return read(
@@ -112,12 +118,15 @@ public final class Checkpoints {
         return oldestFirst.isEmpty();
     }
 
-    /** Those that were stored before both this transaction and this time. */
+    /** The checkpoints that were stored before both this transaction and this time. */
     public Checkpoints before(long xid, Instant time) {
         return takeWhile(each -> each.storedBy() < xid && each.storedAt().isBefore(time));
     }
 
-    /** Those before all rows of a query for transactions and creation times; empty without a row. A future time says nothing. */
+    /**
+     * The checkpoints that precede all rows of {@code query}, which returns transaction ids and creation times. Empty if it
+     * returns no row. A time in the future is treated as arbitrarily old.
+     */
     public Optional<Checkpoints> beforeRows(Connection connection, String query) throws SQLException {
         return Sql.first(
                 connection,
@@ -128,14 +137,17 @@ public final class Checkpoints {
                         row.getLong(1), row.getObject(2, OffsetDateTime.class).toInstant()));
     }
 
-    /** Those that were stored before any partition of these topics passed this offset. */
+    /** The checkpoints that were stored before any partition of these topics passed this offset. */
     public Checkpoints beforeOffset(Set<String> topics, long offset) {
         return takeWhile(each -> offsets(each.ends(), LogPositions.Entry::next).entrySet().stream()
                 .noneMatch(end -> end.getValue() > offset
                         && Destination.matches(topics, end.getKey().topic())));
     }
 
-    /** Those up to one whose records Kafka still has. Each test reads every partition, so the steps back double. */
+    /**
+     * The checkpoints up to a recent one whose records Kafka still has. Each test reads every partition, so the search goes back
+     * in doubling steps.
+     */
     public Checkpoints validIn(TopicLog log, EventTopics topics) throws SQLException, InterruptedException {
         try {
             for (int size = oldestFirst.size(), step = 1; size > 0; size -= step, step *= 2) {
@@ -153,17 +165,17 @@ public final class Checkpoints {
         }
     }
 
-    /** When the last one was stored. */
+    /** When the last checkpoint was stored. */
     public Instant time() {
         return last().storedAt();
     }
 
-    /** The SQL condition that a transaction is not before the last one. */
+    /** The SQL condition that transaction {@code xact} is at or after the last checkpoint. */
     public String precede(String xact) {
         return Transactions.since(xact, last().xid());
     }
 
-    /** The records of transactions that are not before the last checkpoint follow these offsets. */
+    /** The offsets from which to read the records of transactions at or after the last checkpoint. */
     public Map<TopicPartition, Long> starts() {
         return starts(last());
     }
@@ -173,7 +185,7 @@ public final class Checkpoints {
         return offsets(last().ends(), LogPositions.Entry::next);
     }
 
-    /** What a command says when it starts from the last one. */
+    /** The note that a command prints when it starts from the last checkpoint. */
     public String note() {
         return "Started from the audit's checkpoint of " + time().truncatedTo(ChronoUnit.SECONDS)
                 + ". To ignore checkpoints, pass --full.";
@@ -195,7 +207,7 @@ public final class Checkpoints {
         return new Checkpoints(oldestFirst.stream().takeWhile(condition).toList());
     }
 
-    /** After the last records that were read, since only up to there is a truncation noticed. */
+    /** The offsets just after the last records that the audit read. A truncation beyond those would go unnoticed. */
     static Map<TopicPartition, Long> starts(Stored checkpoint) {
         return offsets(checkpoint.starts(), entry -> entry.last() + 1);
     }
@@ -209,7 +221,10 @@ public final class Checkpoints {
         return offsets;
     }
 
-    /** A query for the transactions that reinserted rows. The audit can take an earlier record or dead letter for their delivery. */
+    /**
+     * A query for the transactions that reinserted rows. They do not count as verified, because the audit can mistake an earlier
+     * record or dead letter for their delivery.
+     */
     private static String repairs(Connection connection, List<MappedTable> tables) throws SQLException {
         StringJoiner query = new StringJoiner(" UNION ").add(NO_REPAIRS);
         for (MappedTable table : tables) {

@@ -65,12 +65,15 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
         return new LogPositions(advanced);
     }
 
-    /** 0 for a new or recreated topic. */
+    /** The next offset to read; 0 for a new or recreated topic. */
     public long next(Range range) {
         return entry(range).next();
     }
 
-    /** Unlike {@link #next}, this is never past a truncation that {@link #holdIn} cannot see. */
+    /**
+     * The offset after the last record that was read. Unlike {@link #next}, this is never past a truncation that {@link #holdIn}
+     * cannot see.
+     */
     public long afterLastRecord(Range range) {
         return entry(range).last() + 1;
     }
@@ -92,7 +95,7 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
         return holdIn(log, ranges, current, Set.of());
     }
 
-    /** The same, without reading the partitions that are known to be {@code intact}. */
+    /** Whether Kafka still has what was read. It skips the partitions that are known to be {@code intact}. */
     public boolean holdIn(TopicLog log, List<Range> ranges, EventTopics current, Set<TopicPartition> intact)
             throws SQLException, InterruptedException {
         Set<String> existing = ranges.stream().map(Range::topicId).collect(Collectors.toSet());

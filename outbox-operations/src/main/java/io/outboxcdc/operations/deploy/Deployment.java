@@ -149,8 +149,8 @@ public final class Deployment {
         }
         try (ResumeGuard connector =
                 new ResumeGuard(connect, name, plan.existing().isEmpty())) {
-            // A streaming task keeps running, since the slot shows its replacement. Any other could pass for the new
-            // one.
+            // Stop the old task, so that it cannot be mistaken for the new one. A streaming task can keep running,
+            // because a new walsender reveals its replacement.
             if (plan.existing().isPresent()
                     && (walSender().isEmpty() || !isStreaming(plan.existing().get()))) {
                 connector.stop();
@@ -207,7 +207,8 @@ public final class Deployment {
                 RoutingChange.report(request.database().get(), previous.config(), request.settings());
             }
         } catch (SQLException ignored) {
-            // A deployment needs no write access, and a running monitor sees the change itself.
+            // Ignore the failure: a deployment needs no write access, and a running monitor sees the routing change
+            // itself.
         }
     }
 
@@ -222,7 +223,7 @@ public final class Deployment {
                         String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));
     }
 
-    /** The known fixes refer to PostgreSQL. */
+    /** The fix for a failure. The known fixes apply only to PostgreSQL, so a binlog connector gets a link instead. */
     private Optional<String> fix(TaskFailure failure) {
         return Pipeline.of(request.settings()).readsBinlog()
                 ? Optional.of("see docs/how-to/use-mysql.md and the trace in /connectors/" + name + "/status.")
@@ -236,7 +237,10 @@ public final class Deployment {
                 .orElse(List.of());
     }
 
-    /** An unlisted connector has an unknown offset, which must not count as none. */
+    /**
+     * Reads the connector that was just created. Fails if Connect does not list it yet, because an unknown offset must not count
+     * as no offset.
+     */
     private Optional<Connector> created() {
         return Optional.of(existing()
                 .map(this::reader)

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /** The findings of {@code deploy} for an unchanged configuration, plus the connector's state. */
 public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
 
-    /** A cluster that rebalances responds late. */
+    /** The timeout is long, because a Connect cluster responds slowly during a rebalance. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     /** Takes the request's settings for what is deployed, so an active slot is expected. */
@@ -64,7 +64,7 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
             boolean awaitProgress,
             Consumer<String> status)
             throws InterruptedException {
-        // Concurrently, so that the timeouts do not add up.
+        // Read the sources concurrently, so that their timeouts do not add up.
         CompletableFuture<Optional<Finding>> kafka = CompletableFuture.supplyAsync(() -> kafkaOutage(request));
         Reading<Map<String, ConnectorFacts>> all = new ConnectReader(cluster, timeout).read();
         Optional<Finding> outage = kafka.join();
@@ -114,7 +114,10 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
         return target.kafka().flatMap(KafkaOutage::check);
     }
 
-    /** A worker without Kafka still lists its connectors. If Kafka is known to be up, a slow offset request is no sign of an outage. */
+    /**
+     * Probes the worker. It requests the offsets, because a worker without Kafka still lists its connectors. If Kafka is known to
+     * be up, a slow offset request proves nothing, so it requests the configuration instead.
+     */
     private static Optional<Finding> workerOutage(ConnectClient connect, String connector, boolean kafkaIsUp) {
         try {
             connect.get(ConnectClient.path(connector) + (kafkaIsUp ? "/config" : "/offsets"));

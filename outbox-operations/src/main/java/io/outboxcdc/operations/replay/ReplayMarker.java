@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** The header that names a replay. It stays in the row's headers column, where it also records the replay's progress. */
 public record ReplayMarker(String name) {
-    /** Before PostgreSQL 16, only catching the error tests text for JSON. */
+    /** Creates a function that parses JSON. Before PostgreSQL 16, invalid JSON can be detected only by catching the error. */
     static final String CREATE_PARSER = """
             CREATE OR REPLACE FUNCTION pg_temp.parsed_headers(text) RETURNS jsonb LANGUAGE plpgsql STRICT AS $$
             BEGIN

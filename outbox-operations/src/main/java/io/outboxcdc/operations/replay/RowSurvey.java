@@ -31,7 +31,10 @@ public final class RowSurvey {
             CREATE TEMPORARY TABLE surveyed (written timestamptz, committed timestamptz, xact xid, target int, replays int, own boolean,
                 id text, aggregate_type text, aggregate_id text)""";
 
-    /** With statistics, the planner looks a few ids up in the index instead of scanning the outbox. */
+    /**
+     * Stores the ids in an analyzed table. With statistics, the planner looks a few ids up in the index instead of scanning the
+     * outbox.
+     */
     private static final String CREATE_ADDED = """
             DROP TABLE IF EXISTS pg_temp.added_ids;
             CREATE TEMPORARY TABLE added_ids (id) AS %s;
@@ -101,7 +104,10 @@ public final class RowSurvey {
         }
     }
 
-    /** One outbox is grouped by its id column rather than by text, so that the primary key's index can answer the query. */
+    /**
+     * A query for the ids that several rows share. One outbox is grouped by its id column rather than by text, so that the
+     * primary key's index can answer the query.
+     */
     private String sharedIds(List<EventTable> sources, Function<MappedTable, String> condition) {
         MappedTable first = outboxes.get(0);
         boolean single = outboxes.size() == 1;

@@ -9,14 +9,14 @@ import java.util.Set;
 /** How often an event was replayed, according to its row or a record. */
 public final class ReplayCount {
 
-    /** From an event's second replay on, so that a recovery can tell whether the latest one has arrived. */
+    /** The header with the count, set from the second replay on, so that a recovery can tell whether the latest has arrived. */
     public static final String HEADER = "outbox-replay-count";
 
     private static final Set<String> JSON_TYPES = Set.of("json", "jsonb", "text", "character varying");
 
     private ReplayCount() {}
 
-    /** Whether the table has a headers column that can hold it. */
+    /** Whether the table has a headers column that can store the count. */
     public static boolean fits(MappedTable table) {
         return table.find(ColumnRole.HEADERS)
                 .filter(column -> JSON_TYPES.contains(column.type()))

@@ -65,7 +65,7 @@ public final class WindowComparison implements AutoCloseable {
      *
      * @param unverified rows without a record that may nevertheless have been delivered or filtered
      * @param held rows that wait after a dead letter; {@link #report} gives them as {@link Kind#ON_THE_WAY}
-     * @param doubt the possible reasons for those
+     * @param doubt the possible reasons for the unverified rows
      * @param oldest the earliest time of a compared row
      */
     public record Result(
@@ -102,7 +102,10 @@ public final class WindowComparison implements AutoCloseable {
         this.comparison = new Comparison(options, this::take, new Coverage(options, log.topics(), log::isHidden));
     }
 
-    /** Otherwise only the topics of the compared rows are read, because other matching topics may be unrelated or reuse the ids. */
+    /**
+     * Whether all matching topics are read. Otherwise only the topics of the compared rows are read, because other matching
+     * topics may be unrelated or reuse the ids.
+     */
     public static boolean readsAllTopics(EventTopics topics, List<MappedTable> tables) {
         return topics.origin() == EventTopics.Origin.ROUTER && tables.stream().allMatch(MappedTable::hasUuids);
     }
@@ -180,7 +183,7 @@ public final class WindowComparison implements AutoCloseable {
 
     private void readRows(Connection connection, Rows rows, LongFunction<WindowRetention> byTime) throws SQLException {
         MappedTable table = rows.table();
-        // Turning it off makes every policy an error, even one that shows all rows.
+        // Keep row_security on if a policy shows all rows, because turning it off makes every policy an error.
         boolean openPolicy = RowSecurity.find(
                         connection, table.id().schema(), table.id().name(), "", null)
                 .stream()

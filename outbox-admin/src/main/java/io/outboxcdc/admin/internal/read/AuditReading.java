@@ -35,7 +35,10 @@ public final class AuditReading {
 
     private AuditReading() {}
 
-    /** The outbox beside which a pipeline's audit is stored: the first that has its tables, unless it has started beside another. */
+    /**
+     * The outbox beside which a pipeline's audit is stored: the one where the audit has already started, or else the first that
+     * has the audit's tables.
+     */
     public static Optional<TableId> home(Connection connection, List<TableId> outboxes, String slot)
             throws SQLException {
         List<TableId> installed = new ArrayList<>();
@@ -85,7 +88,7 @@ public final class AuditReading {
         String pipeline = Shard.of(slot).base();
         String state = Sql.related(home.get(), "audit_state").sql();
         String events = Sql.related(home.get(), "audit_event").sql();
-        // Before the findings, so that a checkpoint is never shown without those that were stored with it.
+        // Read the checkpoint before the findings, so that it is never shown without those that were stored with it.
         Optional<AuditFacts.Progress> progress = Sql.first(
                 connection,
                 PROGRESS.formatted(state, Sql.related(home.get(), "audit_mark").sql()),

@@ -24,7 +24,7 @@ public record AcksLabel(Predicate<String> covers, Map<String, TopicMarks> receip
     private static final Pattern TOPIC = Pattern.compile("([^ ,]+) ([^ ,]*) ([^,]+)");
     private static final Pattern PARTITION = Pattern.compile("\\b(\\d{1,9}):(\\d{1,18})\\b");
 
-    /** Empty if the receipt has all of them. */
+    /** The label's value; empty if the receipt already has all these offsets. */
     public String text(PartitionEnds reached) {
         StringJoiner all = new StringJoiner(",");
         reached.topics.forEach((name, topic) -> {

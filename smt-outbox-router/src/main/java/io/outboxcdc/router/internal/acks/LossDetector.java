@@ -75,7 +75,10 @@ public final class LossDetector {
         return acknowledgements.marks();
     }
 
-    /** {@code withMarkers} adds the marker that ends the last transaction on each partition. */
+    /**
+     * The acknowledged end offset of each partition. {@code withMarkers} adds the marker that ends the last transaction on each
+     * partition.
+     */
     public PartitionEnds ends(boolean withMarkers) {
         return acknowledgements.ends(withMarkers);
     }

@@ -21,7 +21,7 @@ public final class PartitionEnds {
 
     final Map<String, Topic> topics = new HashMap<>();
 
-    /** Counts a record of the next transaction, and with a partition's first one the commit marker. */
+    /** Counts a record of the next transaction. The first record in a partition also counts the commit marker. */
     public void expectRecord(String topic, int partition) {
         Topic known = topics.get(topic);
         if (known != null && partition < known.ends.length) {

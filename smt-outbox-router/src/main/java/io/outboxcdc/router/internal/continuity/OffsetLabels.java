@@ -41,7 +41,10 @@ record OffsetLabels(Map<String, ?> offset) {
         return String.valueOf(offset.get(STREAM));
     }
 
-    /** Empty for an offset of an earlier stream, whose marks the receipt either includes or has dropped after a recovery. */
+    /**
+     * The acknowledgements that this offset lists. Empty for an offset of an earlier stream, because the receipt either includes
+     * those or has dropped them after a recovery.
+     */
     String acksSince(String receiptStream) {
         return offset.get(AcksLabel.NAME) instanceof String acks && stream().compareTo(receiptStream) >= 0 ? acks : "";
     }

@@ -84,7 +84,10 @@ final class ReceiptWriter {
         }
     }
 
-    /** With at-least-once, Connect reads an offset after its records are acknowledged. With exactly-once, the producer adds the label. */
+    /**
+     * The acknowledgement label for an at-least-once offset, which Connect reads after its records are acknowledged. Empty with
+     * exactly-once, where the producer adds the label.
+     */
     String acksLabel() {
         return detector.filter(kafka -> !author.exactlyOnce())
                 .map(kafka -> kafka.label().text(kafka.ends(false)))

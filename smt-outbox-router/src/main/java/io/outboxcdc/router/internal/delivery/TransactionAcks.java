@@ -62,7 +62,10 @@ final class TransactionAcks {
         predictions.clear();
     }
 
-    /** Connect always stores an offset as a flat JSON object. Topic names and ids need no escaping. */
+    /**
+     * Adds the label to an offset record by editing its text. Connect always stores an offset as a flat JSON object, and topic
+     * names and ids need no escaping.
+     */
     private static ProducerRecord<byte[], byte[]> with(ProducerRecord<byte[], byte[]> offset, String text) {
         String json = new String(offset.value(), UTF_8);
         if (text.isEmpty() || !json.startsWith("{\"")) {
