@@ -1,6 +1,5 @@
 package io.outboxcdc.it.faults;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.it.OutboxTable;
 import io.outboxcdc.it.SharedPipeline;
 import io.outboxcdc.stack.ConnectorStart;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
@@ -195,7 +195,7 @@ class AuditIT {
 
     private void deploy(AuditedPipeline audited, Map<String, String> overrides) throws IOException {
         Path file = folder.resolve("connector.json");
-        new ObjectMapper().writeValue(file.toFile(), Profile.EXACTLY_ONCE.configuration(overrides));
+        Files.writeString(file, Profile.EXACTLY_ONCE.configuration(overrides));
         audited.run(0, "deploy --connector outbox " + file);
     }
 
