@@ -140,7 +140,8 @@ public final class Audit {
     private boolean compare(AuditStore store, AuditScope scope, TopicLog log, Pending due, long routedSince)
             throws SQLException, InterruptedException {
         EventTopics topics = EventTopics.of(scope.pipeline());
-        // A repaired row can keep its creation time, and may be all that makes a round read its topic.
+        // While events are missing, scan the whole table unless all topics are read anyway. A repaired row can keep
+        // its old creation time, and without that row the round might not read its topic.
         boolean sweep = due.afterLoss()
                 || scope.bytes(store.connection()) <= smallTableBytes
                 || (!WindowComparison.readsAllTopics(topics, scope.tables())
