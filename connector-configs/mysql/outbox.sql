@@ -11,10 +11,11 @@ BEGIN
         IF(@@global.binlog_format = 'ROW', NULL, 'binlog_format=ROW'),
         IF(@@global.binlog_row_image = 'FULL', NULL, 'binlog_row_image=FULL'),
         /*M! IF(@@global.log_bin_compress, 'log_bin_compress=OFF', NULL), */
+        /*!80000 IF(@@global.binlog_error_action = 'ABORT_SERVER', NULL, 'binlog_error_action=ABORT_SERVER'), */
         IF(@@global.sync_binlog = 1, NULL, 'sync_binlog=1'),
         IF(@@global.innodb_flush_log_at_trx_commit IN (1, 3), NULL, 'innodb_flush_log_at_trx_commit=1'));
     IF needed <> '' THEN
-        SET needed = CONCAT('Set the server options: ', needed);
+        SET needed = LEFT(CONCAT('Set the server options: ', needed), 128);
         SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = needed;
     END IF;
 END//
@@ -45,6 +46,36 @@ BEGIN
         SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT =
             'The event would not be published. This session needs sql_log_bin=1, binlog_format=ROW and binlog_row_image=FULL.';
     END IF;
+    -- The connector silently skips MariaDB's compressed rows.
+    IF FALSE /*M! OR @@global.log_bin_compress */ THEN
+        SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'The event would not be published. The server needs log_bin_compress=OFF.';
+    END IF;
 END//
+
+-- No variable shows binlog-do-db and binlog-ignore-db. But under READ COMMITTED, a write cannot be logged as a
+-- statement (error 1665), so it succeeds only in a database that the binlog omits.
+CREATE PROCEDURE IF NOT EXISTS outbox_check_filters() SQL SECURITY INVOKER
+BEGIN
+    DECLARE omitted BOOLEAN DEFAULT FALSE;
+    -- Where the format cannot be changed, the check is left to the connector.
+    DECLARE EXIT HANDLER FOR 1227, 1231 BEGIN END;
+    COMMIT;
+    SET SESSION binlog_format = 'STATEMENT';
+    BEGIN
+        DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN END;
+        SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+        START TRANSACTION;
+        UPDATE outbox SET seq = 0 WHERE seq = 0;
+        SET omitted = @@session.sql_log_bin;
+    END;
+    ROLLBACK;
+    SET SESSION binlog_format = 'ROW';
+    IF omitted THEN
+        SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT =
+            'The binlog omits this database. Remove it from binlog-ignore-db, or give it its own binlog-do-db option.';
+    END IF;
+END//
+
+CALL outbox_check_filters()//
 
 DELIMITER ;

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -62,9 +63,17 @@ public final class MySqlServer implements AutoCloseable {
         }
     }
 
-    public void start() throws Exception {
-        process = LoggedProcess.start(folder, Map.of(), command.toArray(String[]::new));
+    public void start(String... options) throws Exception {
+        process = LoggedProcess.start(
+                folder,
+                Map.of(),
+                Stream.concat(command.stream(), Stream.of(options)).toArray(String[]::new));
         process.awaitOutput("ready for connections");
+    }
+
+    public void restart(String... options) throws Exception {
+        close();
+        start(options);
     }
 
     /** Runs a script in one session, and returns its output. */

@@ -1,12 +1,15 @@
 package io.outboxcdc.router;
 
 import io.debezium.config.CommonConnectorConfig;
+import io.debezium.jdbc.JdbcConnection;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.ErrorHandler;
 import io.debezium.pipeline.EventDispatcher;
 import io.debezium.pipeline.signal.actions.SignalAction;
 import io.debezium.pipeline.signal.actions.SignalActionProvider;
 import io.debezium.pipeline.spi.Partition;
+import io.debezium.relational.RelationalDatabaseSchema;
+import io.debezium.relational.TableId;
 import io.debezium.spi.converter.CustomConverter;
 import io.debezium.spi.converter.RelationalColumn;
 import io.debezium.spi.schema.DataCollectionId;
@@ -17,14 +20,17 @@ import org.apache.kafka.connect.errors.ConnectException;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 
 /**
  * Restarts a MySQL or MariaDB task from its stored offset when the binlog client reconnects, as it does after a pause or an outage.
  * The client would resume at its own position. On MariaDB it takes a SAVEPOINT for a commit, and skips the rest of that transaction.
+ * The guard also keeps the offset from passing an event that failed, and refuses a server whose binlog omits the outbox.
  *
  * <p>List this class in the connector's {@code converters}. It converts nothing, but Debezium then refuses to start without this jar
  * in its folder. As a provider of signal actions, it gets access to the task before streaming starts.
@@ -53,9 +59,18 @@ public final class BinlogReconnectGuard
                 .anyMatch(
                         value -> String.valueOf(value).strip().equals(getClass().getName()))) {
             try {
-                watch(PrivateFields.read(coordinator, "streamingSource", "client"), (ErrorHandler)
-                        PrivateFields.read(coordinator, "errorHandler"));
-            } catch (ReflectiveOperationException | IllegalStateException e) {
+                Object source = PrivateFields.read(coordinator, "streamingSource");
+                ErrorHandler errors = (ErrorHandler) PrivateFields.read(coordinator, "errorHandler");
+                watch(PrivateFields.read(source, "client"), errors);
+                FailStopQueue.install(errors);
+                RelationalDatabaseSchema schema = (RelationalDatabaseSchema) PrivateFields.read(source, "schema");
+                new BinlogCoverage((JdbcConnection) PrivateFields.read(source, "connection"))
+                        .require(
+                                schema.tableIds().stream().map(TableId::catalog).collect(Collectors.toSet()));
+            } catch (SQLException e) {
+                // Debezium retries after this cause.
+                throw new ConnectException("BinlogReconnectGuard cannot read the server's binlog options.", e);
+            } catch (ReflectiveOperationException | IllegalStateException | NoClassDefFoundError e) {
                 throw new ConnectException(
                         "BinlogReconnectGuard cannot reach the binlog client. Use the MySQL or MariaDB connector of Debezium 3.7.",
                         e);

@@ -17,7 +17,7 @@ final class BinlogChecks {
                 .noneMatch(alias -> pipeline.settings().plugin(alias + ".type").equals("BinlogReconnectGuard"))) {
             out.warn(
                     "converters",
-                    "no BinlogReconnectGuard in converters: a pause or an outage can lose the rest of a transaction",
+                    "no BinlogReconnectGuard in converters: a pause, an outage or a decoding error can lose events",
                     COPY);
         }
         for (Router router : pipeline.routers()) {

@@ -1,0 +1,141 @@
+package io.outboxcdc.it.platforms;
+
+import io.outboxcdc.it.MySqlPipeline;
+import io.outboxcdc.it.MySqlPipeline.Message;
+import io.outboxcdc.it.MySqlServer.Flavor;
+import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.stack.JvmProfile;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+import static io.outboxcdc.it.MySqlPipeline.EVENTS;
+import static io.outboxcdc.it.MySqlPipeline.insert;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+/** A committed row that the binlog omits, or that Debezium cannot read, stops the task until the table is replayed. */
+@Tag("full")
+@RequiresProgram({"mariadbd", "mariadb"})
+@SuppressWarnings("NullAway.Init")
+class MySqlGapsIT {
+
+    private MySqlPipeline pipeline;
+    private ConnectRest connect;
+    private int rows;
+
+    @ParameterizedTest
+    @EnumSource
+    void noRowIsSkipped(Flavor flavor, @TempDir Path folder) throws Exception {
+        try (MySqlPipeline started = new MySqlPipeline(flavor, folder)) {
+            pipeline = started;
+            pipeline.start(JvmProfile.QUICK_START);
+            connect = pipeline.stack().connect();
+            // Widens the race: a heartbeat is always due, and the poll outlasts the events after a failure.
+            pipeline.settings.putAll(Map.of("heartbeat.interval.ms", "1", "poll.interval.ms", "1000"));
+            pipeline.settings.put("connect.keep.alive.interval.ms", "4000");
+            pipeline.deploy();
+            assertAllDelivered();
+
+            stopsAt(undecodableRow(), "deserializing binlog data");
+            stopsAt(rowAfterUnloggedDdl(), "internal schema size");
+            refusesFilters();
+            refusesAReplicaThatLogsNoUpdates(flavor);
+        }
+    }
+
+    private String undecodableRow() {
+        return "SET sql_mode = ALLOW_INVALID_DATES; INSERT INTO outbox (id, aggregate_type, aggregate_id, payload, created_at)"
+                + " VALUES (" + rows++ + ", 'Order', 'a', '{}', '2026-02-31');";
+    }
+
+    private String rowAfterUnloggedDdl() {
+        String alter = "SET sql_log_bin = 0; ALTER TABLE outbox %s; SET sql_log_bin = 1;";
+        return alter.formatted("ADD extra INT") + row() + alter.formatted("DROP extra");
+    }
+
+    private void stopsAt(String unreadable, String cause) throws Exception {
+        int first = rows - 1;
+        pipeline.server.sql(unreadable + "DO SLEEP(0.05);" + row());
+        awaitFailure(cause);
+
+        restart();
+
+        awaitFailure(cause);
+        assertThat(pipeline.read(EVENTS)).allMatch(event -> Integer.parseInt(event.id()) < first);
+        pipeline.server.sql("UPDATE outbox SET created_at = NOW()");
+        replayTheTable();
+    }
+
+    private void refusesFilters() throws Exception {
+        pipeline.server.restart("--binlog-ignore-db=other", "--binlog-ignore-db=shop-eu");
+        pipeline.server.sql(row());
+        assertThatThrownBy(pipeline::applyScript).hasMessageContaining("binlog-ignore-db");
+        awaitFailure("binlog-ignore-db=shop-eu");
+
+        pipeline.server.restart("--binlog-do-db=shop");
+        assertThatThrownBy(pipeline::applyScript).hasMessageContaining("binlog-do-db");
+        restart();
+        awaitFailure("binlog-do-db=shop-eu");
+
+        pipeline.server.restart(
+                "--binlog-do-db=shop",
+                "--binlog-do-db=shop-eu",
+                "--binlog-ignore-db=shop-eu",
+                "--log-slave-updates=OFF");
+        pipeline.applyScript();
+        replayTheTable();
+    }
+
+    /** Only the applier starts, so the source is never contacted. */
+    private void refusesAReplicaThatLogsNoUpdates(Flavor flavor) throws Exception {
+        pipeline.server.sql((flavor == Flavor.MYSQL ? "CHANGE REPLICATION SOURCE TO SOURCE" : "CHANGE MASTER TO MASTER")
+                + "_HOST = '127.0.0.1'; START REPLICA SQL_THREAD");
+        restart();
+        awaitFailure("_updates=ON");
+    }
+
+    private String row() {
+        rows++;
+        return insert(rows - 1, rows);
+    }
+
+    /** Stopping also clears the failed status. */
+    private void restart() {
+        connect.stop("outbox");
+        connect.resume("outbox");
+    }
+
+    private void awaitFailure(String cause) {
+        ConnectorStatus status = await(cause)
+                .atMost(Duration.ofSeconds(45))
+                .until(() -> connect.status("outbox").orElseThrow(), ConnectorStatus::hasFailed);
+        assertThat(status.tasks().get(0).trace()).contains(cause);
+    }
+
+    private void replayTheTable() throws Exception {
+        connect.stop("outbox");
+        connect.deleteOffsets("outbox");
+        connect.resume("outbox");
+        assertAllDelivered();
+    }
+
+    /** The first row may be in the snapshot, so the second shows that the task streams. */
+    private void assertAllDelivered() throws Exception {
+        pipeline.server.sql(row());
+        pipeline.awaitIds(EVENTS, rows);
+        pipeline.server.sql(row());
+        List<String> committed =
+                pipeline.server.sql("SELECT id FROM outbox").lines().toList();
+        assertThat(pipeline.awaitIds(EVENTS, rows)).extracting(Message::id).hasSameElementsAs(committed);
+    }
+}
