@@ -10,6 +10,16 @@ record BrokerTopology(PipelineNames names) {
 
     private static final int UNLIMITED = -1;
 
+    private static final String NATS_SERVER = """
+            # Merge into the configuration of every server. Needs NATS 2.10 or later.
+            jetstream {
+              # The default is a temporary directory.
+              store_dir: "/var/lib/nats"
+              # By default, a power failure can lose two minutes of acknowledged messages.
+              sync_interval: always
+            }
+            """;
+
     /** By default a quorum queue drops a message after 20 deliveries. */
     Map<String, String> rabbitmq() {
         return Map.of("rabbitmq-definitions.json", """
@@ -41,6 +51,7 @@ record BrokerTopology(PipelineNames names) {
 
     Map<String, String> nats() {
         return Map.ofEntries(
+                Map.entry("nats-server.conf", NATS_SERVER),
                 stream("events", names.eventTopicPrefix() + ">", Duration.ofDays(7), UNLIMITED),
                 stream("dead-letter", names.deadLetterTopic(), Duration.ZERO, UNLIMITED),
                 stream("heartbeat", heartbeats(), Duration.ZERO, 1));

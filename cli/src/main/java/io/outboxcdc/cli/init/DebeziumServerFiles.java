@@ -20,6 +20,8 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
             debezium.sink.rabbitmq.connection.uri=${RABBITMQ_URL}
             debezium.sink.rabbitmq.exchange=%s
             debezium.sink.rabbitmq.routingKey.source=topic
+            # Persistent messages. The sink awaits their confirms before it stores an offset.
+            debezium.sink.rabbitmq.deliveryMode=2
             # A recovered channel forgets its unconfirmed messages. Exit instead, and resume at the stored offset.
             debezium.sink.rabbitmq.connection.connection.recovery.enabled=false
             """;
@@ -79,11 +81,11 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
 
     String nextSteps(Path folder) {
         return """
-                Wrote sql/, schema.properties, postgresql.conf, application.properties, %1$s-*.json and slot-monitor.properties to %2$s.
+                Wrote sql/, schema.properties, postgresql.conf, application.properties, %1$s-* and slot-monitor.properties to %2$s.
                 Rows inserted into %3$s will be published to %4$s<aggregate_type>.
 
                 Next steps, in that folder:
-                  1. Compare postgresql.conf with your server's settings.
+                  1. Compare postgresql.conf with your server's settings.%9$s
                   2. Export %5$s_URL, %6$sDB_HOST, %6$sDB_PORT and %6$sDB_NAME, and three new passwords:
                        %6$sDB_PASSWORD, %6$sMONITOR_PASSWORD, %6$sMAINTENANCE_PASSWORD
                   3. Install the schema as the database's owner:
@@ -104,7 +106,10 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
                         broker == Broker.NATS
                                 ? "for file in nats-*.json; do nats stream add --config \"$file\"; done"
                                 : "rabbitmqctl import_definitions \"$PWD/rabbitmq-definitions.json\"",
-                        names.slot());
+                        names.slot(),
+                        broker == Broker.NATS
+                                ? "\n     Restart NATS with the settings of nats-server.conf. In a cluster, set num_replicas to 3 in nats-*.json."
+                                : "");
     }
 
     private String source(ObjectNode connector) {

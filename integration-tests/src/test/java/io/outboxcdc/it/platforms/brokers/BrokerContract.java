@@ -63,6 +63,7 @@ abstract class BrokerContract {
         retentionKeepsTheRowsOfDeadLetters();
         redrives();
         recoversALostSlot();
+        recoversLostBrokerStorage();
         pipeline.outboxctl(0, STATUS);
         assertThat(pipeline.engine.log())
                 .doesNotContain("transaction.version", "SAFEGUARD_OFF", "Cannot reload", "cdc-secret", broker.url());
@@ -142,6 +143,27 @@ abstract class BrokerContract {
                 .contains(PAGE + "#recover-a-slot")
                 .doesNotContain("slot recover");
 
+        replayFromTheTable();
+        pipeline.write(10, 10, "NULL");
+        pipeline.deliver();
+
+        assertThat(bodies("events")).endsWith("7", "8", "9", "10");
+        assertThat(pipeline.sql("SELECT owes_events FROM outbox_slot")).containsExactly("f");
+    }
+
+    private void recoversLostBrokerStorage() throws Exception {
+        pipeline.killEngine();
+        broker.loseStorage();
+        pipeline.write(11, 11, "NULL");
+
+        broker.define();
+        replayFromTheTable();
+        pipeline.deliver();
+
+        assertThat(bodies("events")).containsExactly("3", "7", "8", "9", "10", "11");
+    }
+
+    private void replayFromTheTable() throws SQLException {
         pipeline.sql(block("Recover a slot", "sql"));
         String recreate =
                 block("Recover a slot", "sh").strip().replace("./outboxctl", "").replace("public.", "\"Shop\".");
@@ -150,12 +172,9 @@ abstract class BrokerContract {
                 .filter(line -> line.contains("--confirm"))
                 .findFirst()
                 .orElseThrow();
-        pipeline.outboxctl(0, recreate + options);
-        pipeline.write(10, 10, "NULL");
-        pipeline.deliver();
-
-        assertThat(bodies("events")).endsWith("7", "8", "9", "10");
-        assertThat(pipeline.sql("SELECT owes_events FROM outbox_slot")).containsExactly("f");
+        assertThat(pipeline.outboxctl(0, recreate + options))
+                .contains("start Debezium Server")
+                .doesNotContain("Kafka", "--bootstrap-servers", "outboxctl verify", "slot recover");
     }
 
     @Test
@@ -192,7 +211,7 @@ abstract class BrokerContract {
                 .mapToObj(Integer::toString)
                 .toList();
         List<String> arrived = bodies(copy);
-        System.out.printf("%s: %d duplicates%n", broker.name(), arrived.size() - valid.size());
+        System.out.printf("%s: %d duplicates%n", broker.name, arrived.size() - valid.size());
         assertThat(arrived.stream().distinct().toList()).as("first copies").isEqualTo(valid);
         assertThat(pipeline.sql("SELECT payload FROM effect ORDER BY place"))
                 .as("effects")

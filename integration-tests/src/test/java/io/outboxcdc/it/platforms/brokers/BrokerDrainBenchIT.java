@@ -39,7 +39,7 @@ class BrokerDrainBenchIT {
             pipeline.sql("DELETE FROM outbox_server_offset");
             double stock = eventsPerSecond(pipeline);
             System.out.printf(
-                    "%s: %.0f events/s, stock %.0f, ratio %.2f%n", pipeline.broker.name(), own, stock, own / stock);
+                    "%s: %.0f events/s, stock %.0f, ratio %.2f%n", pipeline.broker.name, own, stock, own / stock);
         }
     }
 

@@ -9,6 +9,7 @@ import io.nats.client.PushSubscribeOptions;
 import io.outboxcdc.it.ReservedPorts;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -22,45 +23,57 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A NATS server with JetStream. */
-final class NatsBroker implements TestBroker {
+final class NatsBroker extends TestBroker {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final int port = ReservedPorts.next();
-    private final Path folder;
+    private final int monitorPort = ReservedPorts.next();
     private final Daemon server;
 
     NatsBroker(Path folder) {
-        this.folder = folder;
-        server = new Daemon(folder, Map.of(), "nats-server", "-js", "-sd", ".", "-a", "127.0.0.1", "-p", "" + port);
+        super("nats", folder);
+        server = new Daemon(
+                folder,
+                Map.of(),
+                "nats-server",
+                "-c",
+                "local.conf",
+                "-a",
+                "127.0.0.1",
+                "-p",
+                "" + port,
+                "-m",
+                "" + monitorPort);
     }
 
     @Override
-    public String name() {
-        return "nats";
-    }
-
-    @Override
-    public String url() {
+    String url() {
         return "nats://127.0.0.1:" + port;
     }
 
     @Override
-    public void start() throws IOException {
-        server.start();
-        server.await(() -> {
-            connect().close();
-            return true;
-        });
+    List<Daemon> processes() {
+        return List.of(server);
     }
 
     @Override
-    public void kill() {
-        server.kill();
+    void start() throws IOException {
+        Files.writeString(
+                folder.resolve("local.conf"),
+                Files.readString(folder.resolve("nats-server.conf")).replace("/var/lib", folder.toString()));
+        super.start();
+    }
+
+    /** The settings in effect, as JSON. */
+    String settings() throws IOException {
+        try (var page =
+                URI.create("http://127.0.0.1:" + monitorPort + "/jsz").toURL().openStream()) {
+            return new String(page.readAllBytes(), UTF_8);
+        }
     }
 
     @Override
-    public void define() throws Exception {
+    void define() throws Exception {
         try (var nats = connect()) {
             for (String stream : List.of("events", "dead-letter", "heartbeat")) {
                 byte[] settings = Files.readAllBytes(folder.resolve("nats-" + stream + ".json"));
@@ -71,12 +84,12 @@ final class NatsBroker implements TestBroker {
     }
 
     @Override
-    public String copyOfEvents() {
+    String copyOfEvents() {
         return "events";
     }
 
     @Override
-    public long count(String destination) throws Exception {
+    long count(String destination) throws Exception {
         try (var nats = connect()) {
             return nats.jetStreamManagement()
                     .getStreamInfo("billing-" + destination)
@@ -86,7 +99,7 @@ final class NatsBroker implements TestBroker {
     }
 
     @Override
-    public List<Received> read(String destination) throws Exception {
+    List<Received> read(String destination) throws Exception {
         List<Received> all = new ArrayList<>();
         try (var nats = connect()) {
             JetStreamSubscription stream = nats.jetStream()
@@ -106,13 +119,14 @@ final class NatsBroker implements TestBroker {
     }
 
     @Override
-    public void consume(Connection database) throws Exception {
+    void consume(Connection database) throws Exception {
         try (var nats = connect()) {
             Consumers.nats(nats, database);
         }
     }
 
-    private io.nats.client.Connection connect() throws IOException, InterruptedException {
+    @Override
+    io.nats.client.Connection connect() throws IOException, InterruptedException {
         return Nats.connect(Options.builder()
                 .server(url())
                 .noReconnect()

@@ -26,6 +26,11 @@ class NatsIT extends BrokerContract {
     }
 
     @Test
+    void theServerSyncsBeforeItAcknowledges() throws Exception {
+        assertThat(((NatsBroker) broker).settings()).containsIgnoringWhitespaces("\"sync_always\": true");
+    }
+
+    @Test
     void debeziumsConnectorClassDeliversAndKeepsTheSameRows() throws Exception {
         pipeline.configure(text -> text.replace(
                 "io.outboxcdc.router.OutboxConnector", "io.debezium.connector.postgresql.PostgresConnector"));

@@ -22,15 +22,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A RabbitMQ node with its own port mapper. */
-final class RabbitBroker implements TestBroker {
+final class RabbitBroker extends TestBroker {
 
-    private final int port = ReservedPorts.next();
     private final Map<String, List<Received>> taken = new HashMap<>();
     private final Daemon portMapper;
     private final Daemon server;
     private final Daemon importer;
 
     RabbitBroker(Path folder) throws IOException {
+        super("rabbitmq", folder);
         String erlang = "+sbwt none +sbwtdcpu none +sbwtdio none -setcookie test" + port
                 + " -kernel inet_dist_use_interface {127,0,0,1}";
         Map<String, String> environment = Map.ofEntries(
@@ -58,39 +58,27 @@ final class RabbitBroker implements TestBroker {
     }
 
     @Override
-    public String name() {
-        return "rabbitmq";
-    }
-
-    @Override
-    public String url() {
+    String url() {
         return "amqp://guest:guest@127.0.0.1:" + port;
     }
 
     @Override
-    public void start() throws IOException {
-        portMapper.start();
-        server.start();
-        server.await(() -> {
-            connect().close();
-            return true;
-        });
+    List<Daemon> processes() {
+        return List.of(portMapper, server);
     }
 
     @Override
-    public void kill() {
-        importer.kill();
-        server.kill();
-        portMapper.kill();
+    void define() throws IOException {
+        taken.clear();
+        try {
+            assertThat(importer.run()).contains("Successfully");
+        } finally {
+            importer.kill();
+        }
     }
 
     @Override
-    public void define() throws IOException {
-        assertThat(importer.run()).contains("Successfully");
-    }
-
-    @Override
-    public String copyOfEvents() throws Exception {
+    String copyOfEvents() throws Exception {
         try (var connection = connect()) {
             Channel channel = connection.createChannel();
             channel.queueDeclare("billing.copy", true, false, false, Map.of("x-queue-type", "quorum"));
@@ -106,7 +94,7 @@ final class RabbitBroker implements TestBroker {
     }
 
     @Override
-    public long count(String destination) throws Exception {
+    long count(String destination) throws Exception {
         try (var connection = connect()) {
             return connection.createChannel().messageCount("billing." + destination)
                     + taken.getOrDefault(destination, List.of()).size();
@@ -114,7 +102,7 @@ final class RabbitBroker implements TestBroker {
     }
 
     @Override
-    public List<Received> read(String destination) throws Exception {
+    List<Received> read(String destination) throws Exception {
         List<Received> all = taken.computeIfAbsent(destination, first -> new ArrayList<>());
         try (var connection = connect()) {
             Channel channel = connection.createChannel();
@@ -123,6 +111,9 @@ final class RabbitBroker implements TestBroker {
             channel.basicConsume("billing." + destination, false, (tag, message) -> queue.add(message), tag -> {});
             for (; left > 0; left--) {
                 Delivery message = Objects.requireNonNull(queue.poll(30, TimeUnit.SECONDS));
+                assertThat(message.getProperties().getDeliveryMode())
+                        .as("persistent")
+                        .isEqualTo(2);
                 Map<String, String> headers = new HashMap<>();
                 message.getProperties().getHeaders().forEach((name, value) -> headers.put(name, value.toString()));
                 all.add(new Received(headers, new String(message.getBody(), UTF_8)));
@@ -134,13 +125,14 @@ final class RabbitBroker implements TestBroker {
     }
 
     @Override
-    public void consume(Connection database) throws Exception {
+    void consume(Connection database) throws Exception {
         try (var connection = connect()) {
             Consumers.rabbitmq(connection.createChannel(), database);
         }
     }
 
-    private com.rabbitmq.client.Connection connect() throws Exception {
+    @Override
+    com.rabbitmq.client.Connection connect() throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setUri(url());
         factory.setAutomaticRecoveryEnabled(false);

@@ -86,8 +86,7 @@ final class ServerPipeline implements AutoCloseable {
     void install() throws Exception {
         outboxctl(
                 0,
-                "init " + folder + " --name billing --schema Shop --inbox-table public.inbox --broker "
-                        + broker.name());
+                "init " + folder + " --name billing --schema Shop --inbox-table public.inbox --broker " + broker.name);
         outboxctl(0, "schema apply " + folder + " --set-passwords");
         Files.writeString(
                 folder.resolve("slot-monitor.properties"),
