@@ -21,6 +21,7 @@ import io.outboxcdc.router.internal.route.BrokerMessages;
 import io.outboxcdc.router.internal.route.DeadLetterRecord;
 import io.outboxcdc.router.internal.route.EventRules;
 import io.outboxcdc.router.internal.route.Verdict;
+import io.outboxcdc.router.internal.topic.TopicCatalog;
 import io.outboxcdc.router.internal.validate.SettingsReader;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -165,6 +166,8 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
                         .event(routed, current.settings.expansion().isPresent());
                 count(publish);
                 if (published != null) {
+                    // First, because the wait commits the open transaction, which lacks this event.
+                    TopicCatalog.current().awaitCreatable(published.topic());
                     EventGate.current().recordEvent(event);
                 }
                 return published;
@@ -225,7 +228,9 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
                 dead.value(),
                 dead.timestamp(),
                 dead.headers());
-        return Output.current().letter(routed);
+        R published = Output.current().letter(routed);
+        TopicCatalog.current().awaitCreatable(published.topic());
+        return published;
     }
 
     private void drop(Change.OfOutbox change, Settings settings) {

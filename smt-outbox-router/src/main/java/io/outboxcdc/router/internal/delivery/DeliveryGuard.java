@@ -174,6 +174,7 @@ public final class DeliveryGuard {
             WorkerTaskAccess worker, Map<String, String> settings, OutputLimits limits, RejectionHistory history) {
         try {
             outageWait = Optional.of(worker.outageWait(transactional));
+            catalog.beforeCreation(TopicCreationWait.of(admin, settings, outageWait.get())::await);
         } catch (ReflectiveOperationException | RuntimeException e) {
             unavailable(Safeguard.OUTAGE_WAIT, e, settings);
         }

@@ -31,6 +31,9 @@ public class TopicCatalog {
     /** Renews the limits in the background when that is due, so that {@link #limits} need not wait. Never blocks. */
     public void refreshAhead() {}
 
+    /** Blocks while a broker restart prevents the creation of this topic; cheap enough to call for every record. */
+    public void awaitCreatable(String topic) {}
+
     /** The topics known to exist. Returns the same object until the list is read again. */
     public Set<String> names() {
         return Set.of();
