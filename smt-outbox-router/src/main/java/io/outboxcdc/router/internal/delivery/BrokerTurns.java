@@ -16,7 +16,7 @@ final class BrokerTurns {
 
     /**
      * The commit latency up to which writing to brokers in turn is faster than the backoff. A commit takes a round trip and one
-     * replicated write, and each turn takes one more such write.
+     * replicated write, and each turn takes as long.
      */
     private static final long MAX_COMMIT_NANOS = Duration.ofMillis(12).toNanos();
 
@@ -57,6 +57,11 @@ final class BrokerTurns {
                 2 * MAX_COMMIT_NANOS,
                 commitNanos + Math.max(-STEP_NANOS, Math.min(STEP_NANOS, tookNanos - commitNanos)));
         completing = true;
+    }
+
+    /** Registering partitions takes about as long as a commit. A broker that needs longer is writing or backing off. */
+    Duration longestTurn() {
+        return Duration.ofNanos(commitNanos);
     }
 
     boolean areQuicker() {

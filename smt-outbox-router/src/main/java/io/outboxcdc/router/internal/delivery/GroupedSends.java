@@ -113,9 +113,15 @@ final class GroupedSends {
             return;
         }
         try {
-            List<List<TopicPartition>> plan = plan(inTurnsBefore);
+            List<TopicPartition> partitions = List.copyOf(groups.keySet());
+            boolean inTurns = inTurnsBefore.isPresent() && partitions.size() <= grouping.maxBatches();
+            List<List<TopicPartition>> plan = inTurns
+                    ? rounds.orElseThrow().byBroker(partitions, inTurnsBefore.orElseThrow())
+                    : SendRounds.ofAtMost(grouping.maxBatches(), partitions);
             for (int round = 0; round < plan.size() && failure == null; round++) {
-                if (round > 0) {
+                if (round > 0 && inTurns) {
+                    rounds.orElseThrow().finishTurn(turns.longestTurn());
+                } else if (round > 0) {
                     // Flushing between rounds also frees the buffer. A send that blocked on a full buffer would wait
                     // for linger.ms.
                     rounds.ifPresent(SendRounds::finishRound);
@@ -127,13 +133,6 @@ final class GroupedSends {
         }
         groups.clear();
         bytes = 0;
-    }
-
-    private List<List<TopicPartition>> plan(Optional<ProducerRecord<byte[], byte[]>> inTurnsBefore) {
-        List<TopicPartition> partitions = List.copyOf(groups.keySet());
-        return inTurnsBefore.isPresent() && partitions.size() <= grouping.maxBatches()
-                ? rounds.orElseThrow().byBroker(partitions, inTurnsBefore.get())
-                : SendRounds.ofAtMost(grouping.maxBatches(), partitions);
     }
 
     @SuppressWarnings({"FutureReturnValueIgnored", "ReturnValueIgnored"}) // the callback gets the outcome

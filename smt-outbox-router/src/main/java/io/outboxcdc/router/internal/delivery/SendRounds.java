@@ -4,12 +4,16 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 
 /** Divides the partitions of a transaction into rounds, between which the producer is flushed. */
 record SendRounds(Producer<byte[], byte[]> producer, PendingWrites pending) {
@@ -44,6 +48,28 @@ record SendRounds(Producer<byte[], byte[]> producer, PendingWrites pending) {
 
     void finishRound() {
         producer.flush();
+    }
+
+    /**
+     * Sends the round, and waits at most this long for its acknowledgements. Only a flush sends before {@code linger.ms}, and only an
+     * interrupt ends a flush early. The records stay in flight, and the flush before the commit waits for them.
+     */
+    void finishTurn(Duration limit) {
+        // The FutureTask swallows the interrupt's exception. A failed send reaches its callback.
+        Thread flush = new Thread(new FutureTask<>(producer::flush, true), "outbox-turn");
+        flush.setDaemon(true);
+        flush.start();
+        try {
+            try {
+                TimeUnit.NANOSECONDS.timedJoin(flush, limit.toNanos());
+            } finally {
+                flush.interrupt();
+            }
+            // During a flush, the next broker's first record would leave in a request of its own.
+            flush.join();
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
     }
 
     private int leader(String topic, int position) {

@@ -12,9 +12,11 @@ import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 
@@ -37,6 +40,7 @@ class GroupedSendsTest {
 
     private int partitions = 12;
     private long maxBatches = 20;
+    private int hangingFlushes;
     private final List<String> calls = new ArrayList<>();
     private final TopicCatalog catalog = new TopicCatalog() {
         @Override
@@ -60,6 +64,13 @@ class GroupedSendsTest {
                 @Override
                 public synchronized void flush() {
                     calls.add("|");
+                    if (hangingFlushes-- > 0) {
+                        try {
+                            new CountDownLatch(1).await();
+                        } catch (InterruptedException e) {
+                            throw new InterruptException(e);
+                        }
+                    }
                     super.flush();
                 }
 
@@ -210,6 +221,24 @@ class GroupedSendsTest {
         List.of("similar", "a", "cc", "b", "offsets").forEach(topic -> send(topic, 1, 1));
 
         assertThat(String.join(" ", calls)).isEqualTo(expected);
+    }
+
+    @Test
+    @Timeout(30)
+    void aSlowBrokerLosesItsTurnAndTheCommitStillFlushes() {
+        begin();
+        partitions = 1;
+        hangingFlushes = 2;
+        guarded.turns().cluster(3, 2);
+        guarded.turns().committed(1);
+
+        List.of("a", "cc", "offsets").forEach(topic -> send(topic, 1, 1));
+        assertThat(String.join(" ", calls)).isEqualTo("a | cc | offsets");
+        producer.commitTransaction();
+
+        // The mock's commit flushes too.
+        assertThat(calls).endsWith("offsets", "|", "|");
+        assertThat(kafka.history()).isEqualTo(written);
     }
 
     @Test
