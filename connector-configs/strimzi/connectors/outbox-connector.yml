@@ -37,9 +37,9 @@ spec:
     database.initial.statements: "SELECT pg_logical_emit_message(true, 'heartbeat', '')"
     message.prefix.include.list: (?!)
     poll.interval.ms: 5
-    max.batch.size: 8192
+    max.batch.size: 16384
     max.queue.size: 32768
-    max.queue.size.in.bytes: 4194304
+    max.queue.size.in.bytes: 8388608
     driver.socketTimeout: 30
     errors.max.retries: -1
     retriable.restart.connector.wait.ms: 2000

@@ -99,7 +99,7 @@ public enum Scenario {
             case DRAIN_240B_X10 -> compared || publisher == OURS_HOLD;
             case DRAIN_4KB_X10 -> compared || publisher == RELAY;
             case LATENCY, IDLE_20, CLUSTER_2MS_LATENCY -> compared;
-            case DRAIN_300P -> compared || publisher == Publisher.STOCK_DEFAULT;
+            case DRAIN_300P -> compared || publisher == RELAY || publisher == Publisher.STOCK_DEFAULT;
             default -> compared && kind == Kind.DRAIN && !shape.equals(Shape.P3);
         };
     }
