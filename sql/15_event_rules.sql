@@ -59,7 +59,8 @@ DECLARE
     item record;
     revoked text;
 BEGIN
-    -- Versioned installation. outboxctl looks for these words: scripts before 0.4.0 remove them and record no version.
+    -- Versioned installation. outboxctl trusts outbox_schema_version only if this procedure contains that phrase. Scripts before
+    -- 0.4.0 replace the procedure without updating that table.
     FOR item IN
         SELECT format('TABLE %s', oid::regclass) AS name, 'r' AS kind, relowner AS owner, relacl AS acl
         FROM pg_class WHERE oid = ANY (tables::regclass[])
@@ -267,8 +268,9 @@ CREATE OR REPLACE FUNCTION public.outbox_installed_settings() RETURNS jsonb
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $installed$
     SELECT public.outbox_read_settings(coalesce(
             (SELECT settings FROM public.outbox_schema_version ORDER BY applied_at DESC LIMIT 1), '{}'))
-        -- Do not keep publish_created_at if it was passed to this release's scripts: to drop a column, operators pass it once and
-        -- then reapply the same script without it.
+        -- If publish_created_at was passed to this release's scripts, omitting it later resets it to off. To drop an outbox
+        -- column, operators apply 30_publication.sql with it on, which removes the publication's column list, and afterwards
+        -- without it, which restores the list.
         - ARRAY(SELECT 'publish_created_at' FROM public.outbox_schema_version
             WHERE version = '0.4.0' AND given ->> 'publish_created_at' IS NOT NULL)
 $installed$;

@@ -179,7 +179,7 @@ BEGIN
     IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox'::regclass AND attname = 'id' AND NOT atthasdef) THEN
         PERFORM public.outbox_lock();
         ALTER TABLE public.outbox ALTER COLUMN id SET DEFAULT gen_random_uuid();
-        -- A move to partitions may be in progress, and its swap compares the defaults.
+        -- A migration to partitions may be in progress. Its swap step requires the same column defaults in both tables.
         IF to_regclass('public.outbox_next') IS NOT NULL THEN
             ALTER TABLE public.outbox_next ALTER COLUMN id SET DEFAULT gen_random_uuid();
         END IF;
@@ -279,7 +279,8 @@ $ownership$;
 
 CALL public.outbox_adopt(ARRAY['public.outbox_slot', 'public.outbox_slot_log'], ARRAY['public.outbox_lock()']);
 
--- A recovery resets registered_at. Where one ran before this column existed, no row counts as older than the pipeline.
+-- first_registered_at tells which rows predate the pipeline; registered_at cannot, because a slot recovery resets it. A slot that
+-- was recovered before this column existed gets -infinity, so that no row counts as older than the pipeline.
 ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS first_registered_at timestamptz;
 ALTER TABLE public.outbox_slot ALTER first_registered_at SET DEFAULT now();
 UPDATE public.outbox_slot r SET first_registered_at = CASE WHEN EXISTS (

@@ -421,7 +421,8 @@ BEGIN
     IF mark.column_versions IS DISTINCT FROM seen.column_versions THEN
         mark.columns_lsn := pg_current_wal_insert_lsn();
     ELSIF mark.columns_lsn IS NOT NULL AND mark.timeline = seen.timeline AND public.outbox_slots_behind(mark.columns_lsn) IS NULL THEN
-        -- This is safe across a failover: a standby that replays this update also has the earlier entries in outbox_kept_row.
+        -- All slots have confirmed the column change. Clearing its position is safe across a failover: a standby that replays
+        -- this update also has the earlier entries in outbox_kept_row.
         mark.columns_lsn := NULL;
     END IF;
     suspect := CASE

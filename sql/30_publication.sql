@@ -84,7 +84,8 @@ BEGIN
         RAISE EXCEPTION 'setting outbox.shards is "%" and outbox.reshard is "%"', shards_setting, reshard
             USING ERRCODE = 'invalid_parameter_value', HINT = 'The first may be 1 to 64, the second on or off.';
     END IF;
-    -- The registry still lists dropped publications. An administrator who only adds the guard may lack SELECT on it.
+    -- Read the slot registry too, because it still lists dropped publications. An administrator who only adds the guard may lack
+    -- SELECT on the registry.
     IF has_table_privilege(to_regclass('public.outbox_slot'), 'SELECT') THEN
         registered := ARRAY(SELECT publication_name FROM public.outbox_slot);
     END IF;

@@ -95,7 +95,7 @@ BEGIN
             record_insert_ts  timestamp NOT NULL,
             record_insert_seq int       NOT NULL
         );
-        -- This also fails if an application's table has the name.
+        -- Commenting on the column also stops the script if an unrelated table has the name of the offset table.
         COMMENT ON COLUMN public.outbox_server_offset.offset_val IS 'How far Debezium Server has delivered.';
         CALL public.outbox_adopt(ARRAY['public.outbox_server_offset'], '{}');
         GRANT SELECT, INSERT, DELETE ON public.outbox_server_offset TO outbox_cdc;

@@ -23,7 +23,10 @@ final class EventHeaders extends MessageHeaders {
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][-+]?\\d+)?");
 
-    /** Decodes only the declared headers, because listeners cast the other entries to what their converter produces. */
+    /**
+     * Decodes only the headers that {@code @Header} parameters declare. Listeners cast any other header to the type that their
+     * converter produces.
+     */
     private EventHeaders(MessageHeaders mapped, Map<String, Class<?>> declared) {
         super(null, ID_VALUE_NONE, -1L);
         getRawHeaders().putAll(mapped);

@@ -50,7 +50,8 @@ final class EventTypeRouter implements RecordHandler {
             type.filter(routes::containsKey).ifPresent(name -> requireType(name, record.value()));
             return route.handle(record);
         }
-        // Skipping these would discard a whole topic whose connector omits the header.
+        // Park a record without an event type. Skipping it would discard a whole topic whose connector omits the
+        // header.
         if (type.isEmpty() && record.value() != null) {
             throw new ParkMessageException("The record has no " + HEADER + " header, on which " + listener
                     + " dispatches. Set the router's event.type.header, or add a default @KafkaHandler.");

@@ -8,8 +8,8 @@ import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.kafka.listener.DelegatingMessageListener;
 
 /**
- * A registry with no current observation. Spring's listener adapters stop the current one, which even the no-op registry
- * reveals, so the inbox's observation would end before the commit and be counted twice.
+ * A registry that never has a current observation. Spring's listener adapters stop the current observation, which even the no-op
+ * registry returns. The inbox's observation would then end before the commit and be counted twice.
  */
 final class HiddenObservations implements ObservationRegistry {
 

@@ -80,7 +80,8 @@ public final class InboxAutoConfiguration {
         ListenerSettings settings = new ListenerSettings(environment, beans);
         RecordHandlers handlers = new RecordHandlers(
                 settings.unique(converter, RecordMessageConverter.class).orElseGet(() -> new PayloadConverter(mapper)),
-                // Resolved later, because they may depend on the listener bean that is being created.
+                // Resolve the interceptor and the filter lazily, because they may depend on the listener bean that is
+                // being created.
                 SingletonSupplier.of(() -> settings.unique(interceptor, RecordInterceptor.class)),
                 SingletonSupplier.of(() -> settings.unique(filter, RecordFilterStrategy.class)),
                 properties.inbox().unhandled());

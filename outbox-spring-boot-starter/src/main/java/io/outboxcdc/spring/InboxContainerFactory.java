@@ -41,7 +41,7 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
     private final ListenerRules rules;
     private final RecordHandlers handlers;
 
-    @SuppressWarnings("unchecked") // Its listeners and post-processors do not depend on the record types.
+    @SuppressWarnings("unchecked") // The consumer factory's listeners and post-processors ignore the record types.
     InboxContainerFactory(
             ConsumerFactory<?, ?> consumers, InboxGroups groups, ListenerRules rules, RecordHandlers handlers) {
         this.applicationConsumers = (ConsumerFactory<byte[], byte[]>) consumers;
@@ -75,7 +75,10 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
         return container;
     }
 
-    /** A container keeps the consumer factory that is set when it is created. This one attaches each consumer to the group's inbox. */
+    /**
+     * Creates a container whose consumers are attached to the group's inbox. A container keeps the consumer factory that is set
+     * when it is created.
+     */
     @SuppressWarnings("unchecked") // The proxy has the record types of the factory that it wraps.
     private synchronized ConcurrentMessageListenerContainer<byte[], byte[]> createAttached(
             KafkaListenerEndpoint endpoint, InboxReceiver receiver) {

@@ -45,7 +45,7 @@ final class InboxDispatcher implements MessageHandler, MessageTrace.EnteredByHan
     }
 
     @Override
-    @SuppressWarnings("try") // The trace is only closed.
+    @SuppressWarnings("try") // The try block never references its trace resource.
     public void handle(Connection connection, InboxMessage message) throws Exception {
         InboxEndpoint endpoint = endpoints.stream()
                 .filter(each -> each.subscribesTo(message))
@@ -67,7 +67,7 @@ final class InboxDispatcher implements MessageHandler, MessageTrace.EnteredByHan
             observation.error(e);
             throw e;
         } finally {
-            // Ends with the transaction, so events published while it commits stay in the trace.
+            // End the observation with the transaction, so that events published during the commit stay in the trace.
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
                 public void afterCompletion(int status) {

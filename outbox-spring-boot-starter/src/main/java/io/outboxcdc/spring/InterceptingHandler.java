@@ -36,7 +36,7 @@ final class InterceptingHandler implements RecordHandler {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // An interceptor does not poll.
+    @SuppressWarnings("unchecked") // An interceptor does not poll, so the consumer's record types do not matter.
     public Outcome handle(ConsumerRecord<Object, Object> record) {
         var consumer = (Consumer<Object, Object>) Objects.requireNonNullElse(POLLING.get(), detached);
         Completion completion = new Completion(record, consumer);

@@ -86,7 +86,10 @@ record ListenerMethod(Object bean, Method method, boolean isDefault) {
         return Modifier.isAbstract(type.getModifiers()) ? permitted : Stream.concat(Stream.of(type), permitted);
     }
 
-    /** Whether every event type would be read as one class of the application, without the method noticing. */
+    /**
+     * Whether the payload is a concrete application class and no parameter takes the event type header. Such a method would
+     * receive every event type deserialized as that class.
+     */
     boolean assumesOneEventType() {
         Class<?> type = payload().toClass();
         return !Modifier.isAbstract(type.getModifiers())

@@ -87,7 +87,7 @@ final class ListenerRules {
                 problems.add("remove the property " + name + ", which must be " + value);
             }
         });
-        // Spring has no getter for it.
+        // Spring has no getter for the endpoint's error handler.
         if (endpoint instanceof MethodKafkaListenerEndpoint
                 && new DirectFieldAccessor(endpoint).getPropertyValue("errorHandler") != null) {
             problems.add(

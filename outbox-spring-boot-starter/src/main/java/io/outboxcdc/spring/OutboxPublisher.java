@@ -24,12 +24,12 @@ public class OutboxPublisher {
     private final DataSource dataSource;
     private final JdbcTemplate jdbc;
 
-    /** For an additional outbox or data source. Its transaction manager must be a bean. */
+    /** Creates a publisher for an additional outbox or data source. The data source's transaction manager must be a bean. */
     public OutboxPublisher(Outbox outbox, DataSource dataSource) {
         this(outbox, dataSource, OutboxProperties.Lock.TYPED);
     }
 
-    /** Also chooses which events lock their aggregate. */
+    /** As {@link #OutboxPublisher(Outbox, DataSource)}, with {@code lock} selecting which events lock their aggregate. */
     public OutboxPublisher(Outbox outbox, DataSource dataSource, OutboxProperties.Lock lock) {
         this.outbox = lock == OutboxProperties.Lock.ALWAYS ? outbox.withAggregateLocks() : outbox;
         // Lazy, because test doubles that extend this class pass no outbox.

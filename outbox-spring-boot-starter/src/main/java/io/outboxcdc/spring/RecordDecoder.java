@@ -26,7 +26,10 @@ import java.util.Optional;
 /** Applies the application's deserializers after the claim, so that an unreadable record is stored like any other failure. */
 final class RecordDecoder implements AutoCloseable {
 
-    /** ErrorHandlingDeserializer returns null and adds a header with this prefix, which would pass for a tombstone. */
+    /**
+     * The prefix of the header that {@code ErrorHandlingDeserializer} adds on a failure. It then returns null, which must not be
+     * mistaken for a tombstone.
+     */
     private static final String FAILURE_HEADER = "springDeserializerException";
 
     private static final LogAccessor LOG = new LogAccessor(RecordDecoder.class);
@@ -86,8 +89,8 @@ final class RecordDecoder implements AutoCloseable {
         try {
             return deserialize(values, message, headers, bytes);
         } catch (RuntimeException e) {
-            // Spring's JSON deserializers need a Java class name in a header. Events have none, but the listener names
-            // the class.
+            // Spring's JSON deserializers need a Java class name in a header, which events lack. Return the text, to be
+            // converted to the listener's parameter type.
             if (payloadTypeDeclared
                     && NestedExceptionUtils.getMostSpecificCause(e) instanceof IllegalStateException cause
                     && String.valueOf(cause.getMessage()).startsWith("No type information in headers")) {

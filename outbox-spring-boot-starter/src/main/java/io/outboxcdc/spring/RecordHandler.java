@@ -6,7 +6,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 @FunctionalInterface
 interface RecordHandler {
 
-    /** The message is claimed in each case. */
+    /** What happened to a record. Its message is claimed in each case. */
     enum Outcome {
         HANDLED,
         /** No method handles its event type. */

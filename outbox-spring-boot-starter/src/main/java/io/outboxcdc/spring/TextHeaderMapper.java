@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 
-/** The router writes headers as text. Left as bytes, Spring would read "1234" as a binary int and could not read a UUID. */
+/**
+ * Maps text headers, which the router writes, to strings. Given bytes, Spring would read "1234" as a binary int and could not
+ * read a UUID.
+ */
 final class TextHeaderMapper extends SimpleKafkaHeaderMapper {
 
     @Override

@@ -103,7 +103,10 @@ final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
         }
     }
 
-    /** Runs before the application's callbacks. Not at beforeCompletion: JPA flushes later, and entity listeners may publish. */
+    /**
+     * Marks a transaction as completed, before the application's after-commit callbacks run. {@code beforeCompletion} would be
+     * too early: JPA flushes later, and entity listeners may publish.
+     */
     private record End(ConnectionHolder holder) implements TransactionSynchronization, PriorityOrdered {
         @Override
         public int getOrder() {

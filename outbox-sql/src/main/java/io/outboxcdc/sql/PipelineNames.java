@@ -86,7 +86,10 @@ public record PipelineNames(String name, TableName outbox, TableName inbox) {
         return name + ".dead-letter";
     }
 
-    /** Keeps the standard name as a suffix, because a service often has a role such as billing_owner already. */
+    /**
+     * Prefixes a standard name with the pipeline's name, unless that is {@code outbox}. The whole standard name is kept, as in
+     * {@code billing_outbox_owner}, because a service often has a role such as {@code billing_owner} already.
+     */
     String prefixed(String standardName) {
         return name.equals("outbox") ? standardName : name.replace('-', '_') + "_" + standardName;
     }

@@ -122,7 +122,10 @@ public record TableName(String schema, String table) {
         return parts;
     }
 
-    /** For the installation scripts, which are plain SQL without placeholders. */
+    /**
+     * Replaces references to the standard outbox or inbox with this table. The installation scripts need this, because they are
+     * plain SQL without placeholders.
+     */
     String replaceStandardNames(String sql, boolean isInbox) {
         if (equals(isInbox ? INBOX : OUTBOX)) {
             return sql;

@@ -38,7 +38,10 @@ record BinlogCoverage(JdbcConnection server) {
         }
     }
 
-    /** MariaDB's SHOW REPLICA STATUS needs a privilege that the connector lacks, and MySQL has no such counter. */
+    /**
+     * Whether the server is a replica. MariaDB is asked for {@code Slaves_running}, because its SHOW REPLICA STATUS needs a
+     * privilege that the connector lacks. MySQL has no such counter.
+     */
     private boolean isReplica() throws SQLException {
         String running = values("SHOW GLOBAL STATUS LIKE 'Slaves_running'").get("Slaves_running");
         return running == null

@@ -68,7 +68,7 @@ public final class BinlogReconnectGuard
                         .require(
                                 schema.tableIds().stream().map(TableId::catalog).collect(Collectors.toSet()));
             } catch (SQLException e) {
-                // Debezium retries after this cause.
+                // Debezium retries if the cause is an SQLException.
                 throw new ConnectException("BinlogReconnectGuard cannot read the server's binlog options.", e);
             } catch (ReflectiveOperationException | IllegalStateException | NoClassDefFoundError e) {
                 throw new ConnectException(
@@ -79,7 +79,10 @@ public final class BinlogReconnectGuard
         return Map.of();
     }
 
-    /** Waits for the reconnect instead of the disconnect, because a task cannot start while its database is down. */
+    /**
+     * Restarts the task when the binlog client reconnects. The disconnect would be too early, because a task cannot start while
+     * its database is down.
+     */
     private static void watch(Object client, ErrorHandler errors) throws ReflectiveOperationException {
         List<?> eventListeners = (List<?>) PrivateFields.read(client, "eventListeners");
         AtomicBoolean connected = new AtomicBoolean();

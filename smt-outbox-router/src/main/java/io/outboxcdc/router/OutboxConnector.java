@@ -55,8 +55,9 @@ public final class OutboxConnector extends PostgresConnector {
     }
 
     /**
-     * Debezium selects its PostgreSQL services by {@code connector.class}, and accepts no subclass there. Nothing else is added: in a
-     * rolling upgrade, a worker with an older plugin may run the task.
+     * Returns Debezium's task configurations with {@code connector.class} set to Debezium's own class. Debezium selects its
+     * PostgreSQL services by that option, and accepts no subclass there. Nothing else is added: in a rolling upgrade, a worker
+     * with an older plugin may run the task.
      */
     @Override
     public List<Map<String, String>> taskConfigs(int maxTasks) {

@@ -78,7 +78,8 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     public ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> start(Configuration stored) {
         Configuration config = continuity.effective(TaskExtensions.addTo(stored));
         settings = config;
-        // The producer, and so the guard, outlives Debezium's own restarts.
+        // Install the delivery guard only at the first start. It wraps the producer, which outlives Debezium's own
+        // restarts.
         if (offsetLabels.isEmpty()) {
             installGuard(config.asMap());
         }
@@ -110,7 +111,8 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         }
         Map<String, Object> labels = DeliveryMode.offsetLabels(this, context);
         guard = DeliveryGuard.install(this, context, config, gate, disabled);
-        // Without the guard, a commit can overtake its offset.
+        // Rely on exactly-once only with the delivery guard. Without it, a Kafka transaction can commit before its
+        // offset record is sent.
         exactlyOnce = guard.filter(DeliveryGuard::isTransactional).isPresent();
         continuity.deliverTo(guard.flatMap(DeliveryGuard::losses), exactlyOnce);
         guard.flatMap(DeliveryGuard::outageWait).ifPresent(gate::waitWith);
@@ -150,7 +152,8 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         if (stream.slotMayLead()) {
             disabled.add(Safeguard.GAP_DETECTION, "Debezium may move the slot past the offset");
         }
-        // Where the slot is trusted, Debezium's weaker check of the stored offset still applies.
+        // If the start check trusted the slot without evidence, fall back on Debezium's weaker check of the stored
+        // offset.
         boolean available = start.established() || validator.validate(partition, offsets.getTheOnlyOffset(), config);
         offsets.getOffsets()
                 .put(

@@ -249,7 +249,10 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         }
     }
 
-    /** In one pass: {@link Headers#remove} walks the whole list for each name. */
+    /**
+     * Merges the headers, with {@code own} replacing incoming ones of the same name. It takes one pass, because
+     * {@link Headers#remove} walks the whole list for each name.
+     */
     private static Headers joined(Headers incoming, Headers own) {
         if (incoming.isEmpty()) {
             return own;

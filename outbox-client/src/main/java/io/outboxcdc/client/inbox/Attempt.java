@@ -42,7 +42,7 @@ final class Attempt {
      * @throws SQLException if the database is the cause
      * @throws ShutdownException if the consumer is shutting down; the handler was not called
      */
-    @SuppressWarnings("try") // The trace is only closed.
+    @SuppressWarnings("try") // The try block never references its trace resource.
     void run(Connection connection, Connection handlersView, InboxMessage message) throws HandlerFailure, SQLException {
         if (isAborted.getAsBoolean()) {
             throw new ShutdownException();
@@ -52,7 +52,8 @@ final class Attempt {
                 : MessageTrace.enter(message::header)) {
             handler.handle(handlersView, message);
         } catch (StackOverflowError | OutOfMemoryError e) {
-            // The handler's memory is free again. One oversized message must not stop every consumer that reads it.
+            // These errors are recoverable, because the handler's memory has been released. One oversized message must
+            // not stop every consumer that reads it.
             throw classify(e, connection, false);
         } catch (VirtualMachineError e) {
             throw e;

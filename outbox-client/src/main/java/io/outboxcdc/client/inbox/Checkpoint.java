@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What the database must contain for one partition. A database loses only its latest commits, so if a range has a row, all earlier
- * ranges are complete.
+ * The ranges of claimed offsets that {@code inbox_offset} must contain for one partition. A database loses only its latest
+ * commits, so if a range has a row, all earlier ranges are complete.
  *
  * @param previous the range that was current before the last offset reset
  * @param lowest the lowest offset of any range, from which to reread if both ranges are lost
@@ -32,7 +32,10 @@ record Checkpoint(OffsetRange current, @Nullable OffsetRange previous, long lowe
         return new Checkpoint(current.endingAt(Math.max(current.next(), next)), previous, lowest);
     }
 
-    /** Takes over what the database has beyond this checkpoint, such as claims whose offsets were never committed to Kafka. */
+    /**
+     * Returns a copy whose ranges extend to their ends in the database, which can include claims whose offsets were never
+     * committed to Kafka.
+     */
     Checkpoint caughtUpWith(List<OffsetRange> stored) {
         return new Checkpoint(
                 current.extendedBy(stored), previous == null ? null : previous.extendedBy(stored), lowest);

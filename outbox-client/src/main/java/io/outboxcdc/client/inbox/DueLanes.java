@@ -22,10 +22,10 @@ final class DueLanes {
     private static final UUID AFTER_ALL = new UUID(-1, -1);
 
     /**
-     * Skips through the index one lane at a time, because any number of messages can be queued after a failed one.
-     * Those have no attempts either, so the query also checks that the message is the first of its lane. It writes
-     * {@code attempts < 1} instead of {@code = 0} to keep the planner from rescanning the partial index of new messages
-     * for each lane.
+     * Locks lanes whose first message has no attempts. The query skips through the index one lane at a time, because any number
+     * of messages can be queued after a failed one. Such queued messages have no attempts either, so the query also checks that
+     * the message is the first of its lane. It writes {@code attempts < 1} instead of {@code = 0} to keep the planner from
+     * rescanning the partial index of new messages for each lane.
      */
     private static final String LOCK_NEW = """
             WITH RECURSIVE newcomer AS (

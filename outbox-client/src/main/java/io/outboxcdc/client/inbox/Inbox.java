@@ -109,7 +109,7 @@ public final class Inbox {
         return claimAll(connection, messageIds, new RoundTrip());
     }
 
-    /** Also runs {@code following}, after the claim and in its round trip. */
+    /** Claims the messages and then runs {@code following}, in one round trip. Returns the new ids. */
     Set<String> claimAll(Connection connection, Collection<String> messageIds, RoundTrip following)
             throws SQLException {
         requireTransaction(connection);

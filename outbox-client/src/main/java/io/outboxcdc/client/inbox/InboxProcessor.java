@@ -30,7 +30,7 @@ final class InboxProcessor {
     private final LaneScheduler newLanes;
     private final LaneScheduler failedLanes;
 
-    /** Searches for a failing message that a database outage interrupted. */
+    /** The failure searches that a database outage interrupted, to be resumed in a later round. */
     private final Queue<FailureSearch> searches = new ConcurrentLinkedQueue<>();
 
     InboxProcessor(

@@ -22,7 +22,10 @@ import javax.sql.DataSource;
  */
 final class Intake {
 
-    /** The driver reads only after it has sent everything. Beyond this, the lanes and the claim's result could fill both socket buffers. */
+    /**
+     * The most messages whose claim and lane lookup share a round trip. The driver reads only after it has sent everything, so
+     * with more, the lookup's parameters and the claim's result could fill both socket buffers and deadlock.
+     */
     private static final int MAX_PIPELINED_MESSAGES = 500;
 
     private final DataSource dataSource;

@@ -33,16 +33,17 @@ final class OffsetTable {
             ORDER BY updated_at DESC""";
 
     /**
-     * A row's key includes the segment in which its range ends. While an old snapshot such as a backup's prevents cleanup, an update
-     * visits every earlier version with the same key, so a fixed key would make each claim slower than the last. Stored rows depend on
-     * this value.
+     * The number of offsets in a segment. A row's key includes the segment in which its range ends. While an old snapshot such as
+     * a backup's prevents cleanup, an update visits every earlier version with the same key, so a fixed key would make each claim
+     * slower than the last. Stored rows depend on this value.
      */
     private static final int SEGMENT_OFFSETS = 4096;
 
     /**
-     * Appends offsets to a range. If the stored range ends too early, nothing is returned. If it is missing or ends in another segment,
-     * a row is inserted whose start is too late. An upsert takes no predicate locks, which would make serializable transactions of
-     * different partitions conflict. Sorting prevents deadlocks.
+     * Appends offsets to a range. The returned {@code first_offset} reveals lost commits. If the stored range ends before the
+     * appended offsets, no row is returned. If it is missing or ends in another segment, a new row is inserted, which starts
+     * later than the caller's range. An upsert takes no predicate locks, which would make serializable transactions of different
+     * partitions conflict. Sorting prevents deadlocks.
      */
     private static final String EXTEND = """
             INSERT INTO %s AS stored (consumer, topic, record_partition, range_id, first_offset, next_offset, segment)

@@ -48,7 +48,7 @@ final class TrackingProxy implements InvocationHandler {
         return proxy(Consumer.class, new TrackingProxy(kafka, tracker));
     }
 
-    @SuppressWarnings("unchecked") // The signature of receive.
+    @SuppressWarnings("unchecked") // receive declares the type of its argument.
     static ReceivingConsumer of(Consumer<byte[], byte[]> kafka, OffsetTracker tracker, Receiver receiver) {
         TrackingProxy tracking = new TrackingProxy(kafka, tracker);
         return proxy(ReceivingConsumer.class, (proxy, method, arguments) -> {
@@ -61,7 +61,7 @@ final class TrackingProxy implements InvocationHandler {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // The signatures of Consumer.
+    @SuppressWarnings("unchecked") // The methods of Consumer declare the types of their arguments.
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] given) throws Throwable {
         List<@Nullable Object> arguments = new ArrayList<>(given == null ? List.of() : Arrays.asList(given));
         List<Class<?>> types = new ArrayList<>(List.of(method.getParameterTypes()));

@@ -3,7 +3,10 @@ package io.outboxcdc.client.internal;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** A connection whose commit first runs the application's callbacks. One check after them covers both them and the handler. */
+/**
+ * A connection whose commit first runs the application's callbacks. The transaction is checked once, after the callbacks, which
+ * detects SQL errors that either a callback or the handler swallowed.
+ */
 public interface CheckedCommit {
 
     /** Throws if the transaction must not commit. */

@@ -12,7 +12,10 @@ import java.util.function.Function;
 @FunctionalInterface
 public interface MessageTrace extends AutoCloseable {
 
-    /** Marks a handler that enters the trace itself, inside a scope that outlives the call. Scopes must close in reverse order. */
+    /**
+     * Marks a handler that calls {@link MessageTrace#enter} itself, so the inbox must not. The handler keeps its own tracing
+     * scope open until the transaction ends, so a scope that the inbox opened around the call would close out of order.
+     */
     interface EnteredByHandler {}
 
     MessageTrace NONE = () -> {};

@@ -66,7 +66,8 @@ public final class Holds {
         if (!inUse) {
             return rows;
         }
-        // Decisions must be read after the rows, because a redrive under a new id commits both together.
+        // Read the operator's decisions after the rows, because a redrive under a new id commits its decision and its
+        // row together.
         while (sql.exists(HoldSql.DECIDED, shards, lease.shard())) {
             due.addAll(sql.fenced(lease, () -> sql.run(HoldSql.DECIDE, shards, lease.shard())));
         }

@@ -38,7 +38,10 @@ public record ClientSettings(Map<String, String> given) {
             ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,
             "10000");
 
-    /** Limits a shard to 256 open batches, each of which also has 128 kB of lz4 blocks. It applies only with the default sizes. */
+    /**
+     * The producer's default {@code buffer.memory}, unless the user sets {@code batch.size} or {@code max.request.size}. It
+     * limits a shard to 256 open batches, each of which also has 128 kB of lz4 blocks.
+     */
     private static final String BUFFER_BYTES = "16777216";
 
     public ClientSettings {
@@ -79,7 +82,7 @@ public record ClientSettings(Map<String, String> given) {
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         settings.put(ConsumerConfig.CLIENT_ID_CONFIG, group);
         settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false");
-        // Waits for the offset of a transaction that is still completing.
+        // With read_committed, fetching the group's offset waits for a transaction that is still completing.
         settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         return settings;
     }
@@ -89,7 +92,10 @@ public record ClientSettings(Map<String, String> given) {
         return only(AdminClientConfig.configNames());
     }
 
-    /** Omits only other clients' settings, since login plugins and config providers define their own. */
+    /**
+     * The user's settings for the client that defines {@code names}, without those of other Kafka clients. Unknown settings are
+     * kept, since login plugins and config providers define their own.
+     */
     private Map<String, Object> only(Set<String> names) {
         Map<String, Object> settings = new HashMap<>(given);
         settings.keySet()

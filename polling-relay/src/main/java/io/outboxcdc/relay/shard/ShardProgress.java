@@ -27,7 +27,7 @@ final class ShardProgress {
     private final Holds holds;
     private long number;
 
-    /** {@code number} is that of the last marked batch. */
+    /** {@code number} identifies the last batch that was marked as published. */
     ShardProgress(Statements sql, Lease lease, ShardRows rows, Holds holds, long number) {
         this.sql = sql;
         this.lease = lease;

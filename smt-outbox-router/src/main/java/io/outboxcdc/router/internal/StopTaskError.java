@@ -15,7 +15,10 @@ public final class StopTaskError extends Error {
                 cause);
     }
 
-    /** Does nothing for other callers, such as Debezium's engine and the polling relay, which expect the exception itself. */
+    /**
+     * Throws a {@code StopTaskError} if Connect's error handler is on the call stack. Other callers, such as Debezium's engine
+     * and the polling relay, expect the exception itself.
+     */
     public static void throwIfCalledByConnect(RuntimeException cause) {
         if (StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(ERROR_HANDLER)))) {

@@ -15,7 +15,10 @@ import java.util.function.UnaryOperator;
 public record GapRule(
         String connector, long slot, long offset, Optional<SlotRow> row, Kafka kafka, boolean slotMayLead) {
 
-    /** Marks an offset that was stored while the slot could lead, so that it still counts after the settings have changed. */
+    /**
+     * Marks an offset that was stored while the settings let the slot pass it. A slot that is past such an offset is then
+     * accepted even after the settings have changed.
+     */
     public static final String SLOT_MAY_LEAD_LABEL = "outbox_slot_may_lead";
 
     /** Whether Kafka has the records that the receipt lists. */
@@ -26,7 +29,7 @@ public record GapRule(
         /** Kafka has lost some of the records, or it is another cluster. */
         LOST;
 
-        /** The last task's finding, for callers that do not ask Kafka. */
+        /** What the last task recorded about Kafka in the slot's receipt, for callers that do not query Kafka. */
         public static Kafka recordedIn(Optional<SlotRow> row) {
             return row.flatMap(SlotRow::receipt)
                     .map(receipt ->
@@ -79,8 +82,9 @@ public record GapRule(
     }
 
     /**
-     * The receipt, if it can stand in for the offset. With at-least-once, a worker that was frozen can overwrite its successor's offset
-     * with an older one. With exactly-once it is fenced, so an older offset means that Kafka has lost transactions.
+     * The receipt, if it can stand in for the offset. With at-least-once, a worker that was frozen can overwrite its successor's
+     * offset with an older one. With exactly-once that worker is fenced, so an older offset means that Kafka has lost
+     * transactions.
      */
     public Optional<Receipt> receipt() {
         return row.flatMap(SlotRow::receipt)

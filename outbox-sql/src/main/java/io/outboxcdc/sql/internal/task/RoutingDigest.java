@@ -13,8 +13,8 @@ public final class RoutingDigest {
             "(transforms|predicates)(\\..*)?|.*clude\\.list|skipped\\.operations|header\\.converter.*|exactly\\.once\\.support");
 
     /**
-     * The settings that the digest omits: secrets, and router options that only shape a record. Any change of the digest makes
-     * the audit excuse absent events.
+     * The settings that the digest omits: secrets, and router options that only shape a record. They are omitted because the
+     * audit does not report absent events as lost around a change of the digest.
      */
     private static final Pattern IGNORED =
             Pattern.compile("transforms\\.[^.]+\\.(max\\.record\\.bytes|topic\\.partitions"

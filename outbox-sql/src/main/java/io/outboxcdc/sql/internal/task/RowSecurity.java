@@ -71,8 +71,9 @@ public record RowSecurity(String table, String role, boolean hidesRows) {
     }
 
     /**
-     * Fails unless the connection sees all rows. It also turns {@code row_security} off, so that enabling it on a table later causes an error.
-     * That setting would reject even a policy that shows all rows, so it stays on if the session relies on one.
+     * Fails unless the connection sees all rows. It also turns {@code row_security} off, so that enabling row-level security on a
+     * table later causes an error. That setting would reject even a policy that shows all rows, so it stays on if the session
+     * relies on one.
      */
     public static void requireAllRows(Connection connection, String schema, String outbox, String suffixes)
             throws SQLException {

@@ -55,7 +55,7 @@ final class Acknowledgements {
         }
     }
 
-    /** Continues from an earlier task's marks, for the topics that this task has not written. */
+    /** Takes over the acknowledged offsets that an earlier task stored, for the topics that this task has not written. */
     synchronized void adopt(Map<String, TopicMarks> stored) {
         stored.forEach((name, marks) -> {
             if (!topics.containsKey(name)) {
@@ -117,7 +117,8 @@ final class Acknowledgements {
         topics.forEach((name, topic) -> {
             long[] ends = new long[Collections.max(topic.partitions.keySet()) + 1];
             topic.partitions.forEach((number, known) -> {
-                // A sequence of 0 belongs to an earlier task, whose delivery mode may have been another.
+                // Count a commit marker only where this task has written. A sequence of 0 comes from an earlier task,
+                // which may not have used transactions.
                 int marker = withMarkers && known.sequence > 0 ? 1 : 0;
                 ends[number] = Math.max(known.end + marker, known.checkedEnd);
             });

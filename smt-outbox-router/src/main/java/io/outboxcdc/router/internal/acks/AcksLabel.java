@@ -10,11 +10,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The offset label that lists the acknowledgements since the last receipt, so that no stored offset passes a record whose place in
- * Kafka is unknown. Its text is {@code topic id partition:end partition:end}, with commas between topics.
+ * The offset label that lists the acknowledgements since the last receipt, so that no stored offset passes a record whose place
+ * in Kafka is unknown. Its text is {@code topic id partition:end partition:end}, with commas between topics.
  *
  * @param covers the topics that the label lists
- * @param receipt the marks that the database already has
+ * @param receipt the acknowledged offsets that the slot's receipt in the database already has
  */
 public record AcksLabel(Predicate<String> covers, Map<String, TopicMarks> receipt) {
 
@@ -36,7 +36,10 @@ public record AcksLabel(Predicate<String> covers, Map<String, TopicMarks> receip
         return all.toString();
     }
 
-    /** A receipt's marks, advanced to those of a label. The receipt decides for a topic that was recreated between the two. */
+    /**
+     * Returns the acknowledged offsets of {@code receipt}, advanced to those in {@code label}. If their topic ids differ, the
+     * topic was recreated, and the label's entry is ignored.
+     */
     public static Map<String, TopicMarks> merge(Map<String, TopicMarks> receipt, String label) {
         Map<String, TopicMarks> merged = new HashMap<>(receipt);
         Matcher topic = TOPIC.matcher(label);

@@ -20,6 +20,9 @@ public interface Logs {
 
     Map<TopicPartition, End> ends(Set<TopicPartition> partitions, Duration timeout);
 
-    /** How much of each earlier end has survived the leader changes since: its offset, or the lower one where the log was truncated. */
+    /**
+     * For each earlier end offset, how much of the log has survived later leader changes: that same offset, or the lower offset
+     * at which the log was truncated.
+     */
     Map<TopicPartition, Long> surviving(Map<TopicPartition, End> earlier, Duration timeout);
 }

@@ -66,7 +66,7 @@ public final class LossDetector {
         return clusterId;
     }
 
-    /** Continues from the marks that an earlier task stored. */
+    /** Takes over the acknowledged offsets that an earlier task stored. */
     public void adopt(Map<String, TopicMarks> stored) {
         acknowledgements.adopt(stored);
     }
@@ -121,7 +121,8 @@ public final class LossDetector {
     }
 
     public void throwIfLost() {
-        // Without its id, a topic that is recreated before the next check would look truncated.
+        // Look up the ids of newly written topics now. Without its id, a topic that is recreated before the next check
+        // would look truncated.
         Set<String> added = acknowledgements.takeUnidentified();
         if (!added.isEmpty()) {
             logs.topicIds(added, BRIEF_TIMEOUT)
@@ -133,7 +134,10 @@ public final class LossDetector {
         }
     }
 
-    /** Returns whether Kafka answered for every partition. */
+    /**
+     * Compares the acknowledged offsets with Kafka, and records any loss for {@link #loss}. Returns whether Kafka answered for
+     * every partition.
+     */
     public boolean check() {
         checking.lock();
         try {
@@ -143,7 +147,7 @@ public final class LossDetector {
         }
     }
 
-    /** Checks Kafka with a short timeout, to complete the marks of a stopping task. */
+    /** Checks Kafka with a short timeout, so that a stopping task can store current topic ids and leader epochs. */
     public void checkBriefly() {
         if (checking.tryLock()) {
             try {

@@ -16,8 +16,9 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * One replication stream whose start was checked. Debezium streams over another connection, which a failover can have led to
- * another server, so no change is delivered and nothing is confirmed until that is ruled out.
+ * One replication stream whose start position was checked. Debezium streams over a different connection than the check used, and
+ * after a failover that can be another server. No change is delivered and nothing is confirmed until the server is known to be
+ * the same.
  */
 final class CheckedStream {
 
@@ -97,8 +98,8 @@ final class CheckedStream {
     }
 
     /**
-     * The offset that may be confirmed to the slot. Only this stream's offsets count, because until it stores one, Kafka can have
-     * one from an abandoned timeline.
+     * The offset that may be confirmed to the slot. {@code stored} is ignored unless this stream wrote it, because an earlier
+     * stream's offset can be from an abandoned timeline.
      */
     synchronized Map<String, ?> confirmable(Map<String, ?> stored) {
         if (!verified) {

@@ -121,7 +121,8 @@ record Continuity(
         if (slot > shared) {
             return skipped.precedesOffsetTransaction(server.end()) ? new Resume(slot) : slotAhead(rule);
         }
-        // The transaction that the offset lies in may have committed after a fork.
+        // If the offset is inside a transaction, its commit may have followed the timeline switch, and so be missing on
+        // this server.
         boolean mayBeAbandoned = fork.isPresent() && offset.kind() == Kind.IN_TRANSACTION;
         boolean matches = (offset.kind() == Kind.START || contents.isEmpty())
                 ? !skipped.hasLaterCommit()
@@ -130,7 +131,8 @@ record Continuity(
                 && ((matches && !mayBeAbandoned) || skipped.precedesOffsetTransaction(server.end()))) {
             return new Resume(shared);
         }
-        // Timeline ids are reused after a restore, so the commit times have to agree with the fork.
+        // Timeline ids are reused after a restore, so trust the position of the timeline switch only if the commit
+        // times agree with it.
         if (fork.isPresent() && !skipped.hasLaterCommit() && (shared < offset.commit() || matches)) {
             Abandoned abandoned = new Abandoned(fork.get(), Math.max(fork.get(), offset.farthest()));
             return new StartAt(shared, skipped.latestCommitMicros(), Optional.of(abandoned));

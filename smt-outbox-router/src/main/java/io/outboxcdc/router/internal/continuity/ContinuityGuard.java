@@ -119,7 +119,8 @@ public final class ContinuityGuard {
         stream = Optional.of(new CheckedStream(settings, check.server(), receipts, labels, position));
         boolean unfinished = SourceOffset.isOfUnfinishedSnapshot(stored) && !snapshotTaken();
         boolean snapshot = unfinished || snapshotter.shouldSnapshotData(!stored.isEmpty(), false);
-        // A slot that Debezium creates begins exactly at its snapshot.
+        // Only an existing slot can overlap the snapshot. At position 0, Debezium creates the slot, which then begins
+        // exactly at the snapshot.
         snapshotting = snapshot && position != 0;
         snapshotQueued = false;
         if (snapshotting) {

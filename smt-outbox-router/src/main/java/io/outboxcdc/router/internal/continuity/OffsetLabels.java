@@ -42,8 +42,8 @@ record OffsetLabels(Map<String, ?> offset) {
     }
 
     /**
-     * The acknowledgements that this offset lists. Empty for an offset of an earlier stream, because the receipt either includes
-     * those or has dropped them after a recovery.
+     * The acknowledgements that this offset lists. Empty if the offset's stream is older than {@code receiptStream}, because the
+     * receipt either includes those acknowledgements or has dropped them after a recovery.
      */
     String acksSince(String receiptStream) {
         return offset.get(AcksLabel.NAME) instanceof String acks && stream().compareTo(receiptStream) >= 0 ? acks : "";
@@ -58,7 +58,7 @@ record OffsetLabels(Map<String, ?> offset) {
         Map<String, Object> labels = new HashMap<>();
         labels.put(STREAM, Long.toString(server.nowMicros(), Character.MAX_RADIX));
         labels.put(SYSTEM_ID, server.systemId());
-        // A standby changes its timeline without ending the stream.
+        // Omit a standby's timeline, which can change without ending the stream.
         if (!server.standby()) {
             labels.put(TIMELINE, server.timeline());
         }

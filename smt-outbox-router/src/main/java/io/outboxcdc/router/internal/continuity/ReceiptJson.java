@@ -43,7 +43,7 @@ record ReceiptJson(JsonNode json) {
         return json.toString();
     }
 
-    /** The members that record a loss. */
+    /** A JSON object with the receipt's fields that record data loss in Kafka. */
     static String loss(String cluster, String loss) {
         return JSON.createObjectNode()
                 .put("loss", loss)

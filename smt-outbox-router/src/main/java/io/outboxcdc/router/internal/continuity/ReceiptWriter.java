@@ -57,7 +57,10 @@ final class ReceiptWriter {
         labelOffsetsSince(Map.of());
     }
 
-    /** To be called once the stream is known to read the server that was checked. */
+    /**
+     * Writes the first receipt and schedules its updates. Call it once the stream is known to read the server that the start
+     * check examined.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // stop() cancels it
     synchronized void start(Session session, long position) throws SQLException {
         if (isWritable()) {
@@ -69,7 +72,10 @@ final class ReceiptWriter {
         }
     }
 
-    /** Tries each position once, because a stopping task has little time. A position of 0 records only a loss. */
+    /**
+     * Ends the updates and writes the final receipt. A failed write of the same receipt is not retried, because a stopping task
+     * has little time. With a position of 0, it writes only if Kafka has lost records.
+     */
     void stop(long position, Map<String, ?> offset) {
         if (!executor.isShutdown()) {
             executor.shutdown();

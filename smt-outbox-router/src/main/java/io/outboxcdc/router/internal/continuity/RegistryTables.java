@@ -95,7 +95,10 @@ record RegistryTables(List<Names> outboxes) {
         }
     }
 
-    /** Makes later tasks fail too, until the slot is recovered. New records can hide the loss from their own checks. */
+    /**
+     * Records Kafka's data loss in the receipt, so that later tasks fail too until the slot is recovered. New records could hide
+     * the loss from those tasks' own checks.
+     */
     void recordLoss(Session session, String slot, long registeredAt, KafkaEvidence found) throws SQLException {
         prepareWrite(session);
         for (Names names : outboxes) {

@@ -76,7 +76,10 @@ record ServerReader(Session session) {
                 .orElse("");
     }
 
-    /** Whether this role has opened a replication connection since then. That connection survives an error that releases the slot. */
+    /**
+     * Whether this role has opened a replication connection since the given time, in epoch microseconds. That connection survives
+     * an error that releases the slot.
+     */
     boolean hasWalSenderSince(long micros) throws SQLException {
         return session.ifAllowed("""
                 SELECT EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'walsender' AND usename = session_user

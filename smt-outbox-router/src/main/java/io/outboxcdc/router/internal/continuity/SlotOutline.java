@@ -7,7 +7,7 @@ import java.util.Optional;
 @FunctionalInterface
 interface SlotOutline {
 
-    /** Empty once the slot is known to hold nothing more before the position. */
+    /** Returns the next transaction boundary. Empty once the slot is known to hold nothing more before {@code upTo}. */
     Optional<Mark> next(long upTo) throws SQLException;
 
     sealed interface Mark {}

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * After a snapshot Debezium streams from the snapshot's position. That skips what an existing slot holds and the table does not:
- * deleted rows and messages. The task streams from the slot instead, and this filters the rows that both have, unless the
- * task restarts in between. Not thread-safe.
+ * After a snapshot Debezium streams from the snapshot's position. That skips events that only an existing slot still holds:
+ * deleted rows and logical messages. The task therefore streams from the slot's position, and this class drops streamed rows that
+ * the snapshot has already published. A task restart in between makes them duplicates. Not thread-safe.
  */
 final class SnapshotOverlap {
 

@@ -39,7 +39,7 @@ final class SnapshotRows {
         }
     }
 
-    /** True at most once for each row of the snapshot. */
+    /** Returns whether a streamed row matches a row of the snapshot, and removes that row so that it matches only once. */
     boolean remove(Struct streamed) {
         List<Field> columns = streamed.schema().fields();
         if (columns.stream().anyMatch(column -> schema.field(column.name()) == null)) {

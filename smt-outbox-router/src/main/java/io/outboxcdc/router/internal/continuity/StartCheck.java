@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The facts of one start, and the decision about them. */
+/** What a starting task found in PostgreSQL and Kafka, and its decision on whether and where to read. */
 record StartCheck(
         Map<String, ?> stored, ServerSnapshot server, RegistryTables registry, KafkaEvidence kafka, Decision decision) {
 
-    /** Returns only if the task may read. */
+    /** Compares the stored offset with the slot and with Kafka. Throws if the task must wait or fail. */
     static StartCheck run(
             StreamSettings settings,
             Supplier<Map<String, ?>> offset,
@@ -54,7 +54,8 @@ record StartCheck(
                             .map(StoredPosition::commit)
                             .orElse(0L));
             Decision decision = cutover.isPresent() ? cutover.get() : continuity.decide();
-            // These settings ask Debezium to discard an unusable offset. A registered slot is recovered instead.
+            // The snapshot mode, or a setting that trusts the slot, can ask Debezium to discard an unusable offset. Do
+            // that only for an unregistered slot; the operator must recover a registered one.
             if (cutover.isEmpty()
                     && decision instanceof Fail
                     && server.registration().isEmpty()
@@ -67,7 +68,7 @@ record StartCheck(
         }
         check.throwUnlessReadable(settings);
         if (check.kafka.kafka() == GapRule.Kafka.LOST) {
-            // The slot still holds all that was lost.
+            // The check passed, so the slot still holds every event that Kafka lost, and they will be delivered again.
             detector.ifPresent(LossDetector::reset);
         }
         if (probed) {
@@ -109,7 +110,8 @@ record StartCheck(
     static ConnectException failure(
             StreamSettings settings, Fail fail, RegistryTables registry, Optional<SlotRow> registration)
             throws SQLException {
-        // A wrong address must not suspend the retention of another cluster.
+        // An offset of another server can mean a wrong database address, which must not suspend that database's
+        // retention.
         if (registration.isPresent()
                 && fail.code() != TaskCode.OFFSET_OF_ANOTHER_SERVER
                 && fail.code() != TaskCode.SHARD_CUTOVER_GAP) {

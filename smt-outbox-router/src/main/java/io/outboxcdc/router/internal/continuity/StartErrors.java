@@ -7,7 +7,10 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Debezium opens several connections to start, and retries only if the first fails. During a failover any of them can. */
+/**
+ * Makes connection failures during a task's start retriable. Debezium opens several connections to start, and retries only if the
+ * first fails. During a failover any of them can.
+ */
 public final class StartErrors {
 
     /** The SQLSTATEs of a lost connection, a shutdown, or no free connection. */

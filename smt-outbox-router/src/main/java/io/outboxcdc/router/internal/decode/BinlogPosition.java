@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public record BinlogPosition(String file, long offset, int row) {
 
-    /** Sorts as text in commit order. Empty if the file's name does not end in its number. */
+    /** This position as text that sorts in commit order. Empty if the file's name does not end in its number. */
     public Optional<String> sequence() {
         try {
             long number = Long.parseLong(file.substring(file.lastIndexOf('.') + 1));

@@ -146,7 +146,10 @@ public final class Envelope {
         return binlogFile != null;
     }
 
-    /** Also empty for the rows of a snapshot, which all report the position where streaming starts. */
+    /**
+     * The change's binlog position. Empty for PostgreSQL, and for the rows of a snapshot, which all report the position where
+     * streaming starts.
+     */
     Optional<BinlogPosition> binlog(Struct change) {
         Struct position = source(change);
         return position != null

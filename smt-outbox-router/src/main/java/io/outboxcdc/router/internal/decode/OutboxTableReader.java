@@ -73,8 +73,9 @@ final class OutboxTableReader {
     }
 
     /**
-     * Omits the missing columns that an event can do without. Any other mismatch makes each row a dead letter. So does a column that
-     * may have been renamed, because omitting it would lose its value.
+     * Maps the columns of rows that predate a column change. Omits the missing columns that an event can do without. Any other
+     * mismatch makes each row a dead letter. So does a column that may have been renamed, because omitting it would lose its
+     * value.
      */
     static OutboxTable readPartly(Schema rows, Settings.Columns names, Optional<CurrentColumns> now) {
         OutboxTableReader reader = new OutboxTableReader(rows);

@@ -15,7 +15,7 @@ public final class SignalTables {
 
     private SignalTables() {}
 
-    /** Takes the configuration of a task that is starting. */
+    /** Records the signal tables in a starting task's configuration. */
     public static void register(Map<String, String> connector) {
         String tables = connector.getOrDefault("signal.data.collection", "").replace("\"", "");
         BY_TOPIC_PREFIX.put(

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Decides whether a small transaction writes to one broker after another. With transaction version 2, each broker registers its
  * partitions with the coordinator, which accepts one change at a time. A broker that collides with another, or with the previous
- * commit, backs off for 20 ms by default. Where Kafka is near, taking turns is quicker than that.
+ * commit, backs off for 20 ms by default. With low latency to Kafka, taking turns is quicker than that backoff.
  */
 final class BrokerTurns {
 
@@ -32,7 +32,10 @@ final class BrokerTurns {
 
     private boolean completing;
 
-    /** Keeps the previous answer if Kafka is unavailable. For any thread. */
+    /**
+     * Reads the broker count and transaction version, which determine whether brokers can collide. Changes nothing if Kafka is
+     * unavailable. Thread-safe.
+     */
     void readCluster(Admin admin) {
         try {
             FinalizedVersionRange version = admin.describeFeatures()

@@ -61,7 +61,10 @@ final class ChainInstaller {
 
     private ChainInstaller() {}
 
-    /** Empty if nothing after the router can reject a record. Throws if the runtime differs. */
+    /**
+     * Installs the chain and returns it. Empty if nothing after the router can reject a record. Throws if Connect's private
+     * members are not as expected.
+     */
     static Optional<GuardedChain> install(
             WorkerTaskAccess worker,
             String transforms,
@@ -100,7 +103,8 @@ final class ChainInstaller {
         kept.add(stageLike(
                 all.get(0),
                 delegate(Transformation.class, chain, "apply", record -> chain.apply((SourceRecord) record))));
-        // Converters first: if only they were replaced, the task would fail rather than convert a record twice.
+        // Replace the converters before the transforms. If only this step succeeds, the task fails instead of
+        // converting a record twice.
         key.passBytes(Converter.class);
         value.passBytes(Converter.class);
         header.passBytes(HeaderConverter.class);
@@ -157,7 +161,10 @@ final class ChainInstaller {
         return constructor.newInstance(arguments.toArray());
     }
 
-    /** A dynamic proxy, because a worker's plugin scan would take a class for a plugin. */
+    /**
+     * Wraps {@code target}, and redirects the methods that start with {@code methodPrefix} to {@code call}. It is a dynamic
+     * proxy, because a worker's plugin scan would mistake a class for a plugin.
+     */
     private static Object delegate(Class<?> type, Object target, String methodPrefix, Call call) {
         return Proxy.newProxyInstance(
                 ChainInstaller.class.getClassLoader(),

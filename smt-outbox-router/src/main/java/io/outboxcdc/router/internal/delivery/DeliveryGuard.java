@@ -78,7 +78,8 @@ public final class DeliveryGuard {
                 ? Optional.of(new LossDetector(new KafkaLogs(admin, settings)))
                 : Optional.empty();
         losses.ifPresent(producer::reportTo);
-        // A release can block until the stall detector ends it.
+        // Without transactions a second thread is needed, because sending collected records can block until the stall
+        // detector intervenes.
         watchdog = Executors.newScheduledThreadPool(transactional ? 1 : 2, work -> {
             Thread thread = new Thread(work, name);
             thread.setDaemon(true);
@@ -105,7 +106,7 @@ public final class DeliveryGuard {
             OF_WORKER.add(guard);
             guard.watch(offsetsTopic);
             OutputLimits limits = new OutputLimits(
-                    // The producer rejects a record that exceeds either.
+                    // The producer rejects a record that exceeds either of these limits.
                     (int) Math.min(
                             worker.producerConfig().getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
                             worker.producerConfig().getLong(ProducerConfig.BUFFER_MEMORY_CONFIG)),

@@ -15,7 +15,10 @@ public final class DeliveryMode {
 
     private DeliveryMode() {}
 
-    /** The offset entries that tell tools, without those that are unknown. Call it before {@link DeliveryGuard#install} replaces the producer. */
+    /**
+     * The offset entries from which tools read the delivery mode and the offset flush interval. Unknown values are omitted. Call
+     * it before {@link DeliveryGuard#install} replaces the producer.
+     */
     public static Map<String, Object> offsetLabels(SourceTask task, SourceTaskContext context) {
         Map<String, Object> labels = new HashMap<>();
         try {

@@ -26,7 +26,10 @@ final class GroupedSends {
     /** Bounds the memory of a connector whose polls have no byte limit. */
     private static final long MAX_BYTES = 8 << 20;
 
-    /** A larger transaction gains more from writing to all brokers at once. */
+    /**
+     * The most records of a transaction that is written to one broker after another. A larger transaction gains more from writing
+     * to all brokers at once.
+     */
     private static final int MAX_RECORDS_IN_TURNS = 256;
 
     private record Send(ProducerRecord<byte[], byte[]> record, Callback callback) {}

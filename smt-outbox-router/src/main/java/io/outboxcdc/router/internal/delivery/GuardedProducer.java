@@ -161,7 +161,8 @@ final class GuardedProducer {
     }
 
     private Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
-        // An offset is one small record, and the connector may lack the ACL to read that topic's limit.
+        // Skip the batch size check for an offset: it is one small record, and the connector may lack the ACL to read
+        // the offsets topic's limit.
         if (isOffset(record)) {
             grouped.releaseBefore(record);
             return dispatch(acks.map(next -> next.labelled(record)).orElse(record), callback);
@@ -190,7 +191,8 @@ final class GuardedProducer {
                 if (detector != null && error == null) {
                     detector.acknowledged(sequence, metadata);
                 }
-                // With errors.tolerance=all, Connect would skip the records that fail() aborts.
+                // Suppress callbacks after a stall. With errors.tolerance=all, Connect would skip the records that
+                // fail() aborts.
                 if (stall == null) {
                     callback.onCompletion(metadata, error == null ? null : explained(record, error));
                 }
@@ -243,7 +245,7 @@ final class GuardedProducer {
                         + record.topic() + " (" + error
                         + "). Relax the limit, or grant DescribeConfigs on the topic so that the"
                         + " router can dead-letter such rows. Then restart the task.");
-        // The rest of a transaction is aborted with the same error.
+        // Keep the first rejection, because Kafka fails the transaction's other records with the same error.
         if (rejection == null && offsetsTopic.isPresent()) {
             rejection = explained;
         }

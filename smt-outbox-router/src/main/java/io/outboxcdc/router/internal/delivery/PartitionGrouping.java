@@ -87,7 +87,10 @@ final class PartitionGrouping {
         return maxBatches.getAsLong();
     }
 
-    /** Predicts the producer's choice. A stale count makes batches smaller, but a key still has one group. */
+    /**
+     * The partition that the producer is expected to choose. A stale partition count makes batches smaller, but all records of a
+     * key still share one group.
+     */
     TopicPartition groupOf(ProducerRecord<byte[], byte[]> record) {
         return new TopicPartition(record.topic(), positionOf(record) % counts.getOrDefault(record.topic(), 1));
     }

@@ -30,7 +30,7 @@ record TopicHealth(Set<String> missing, boolean available) {
     /** An outage of the transaction coordinator stalls healthy topics too. */
     private static final String TRANSACTION_LOG = "__transaction_state";
 
-    /** Assumed where the principal lacks DescribeConfigs. */
+    /** The {@code min.insync.replicas} to assume if the principal lacks DescribeConfigs. */
     private static final int USUAL_MIN_IN_SYNC = 2;
 
     static TopicHealth read(Admin admin, Set<String> topics) {

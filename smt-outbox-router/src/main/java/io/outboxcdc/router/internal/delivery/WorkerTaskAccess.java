@@ -86,7 +86,7 @@ record WorkerTaskAccess(Object workerTask) {
         return (AbstractConfig) read(workerTask, "producer", "producerConfig");
     }
 
-    /** Empty unless the task's own producer writes the offsets, as it does with exactly-once. */
+    /** The offsets topic, if the task's own producer writes the offsets, as it does with exactly-once; otherwise empty. */
     Optional<String> transactionalOffsetsTopic() throws ReflectiveOperationException {
         return producerConfig().getString(ProducerConfig.TRANSACTIONAL_ID_CONFIG) == null
                 ? Optional.empty()

@@ -48,7 +48,7 @@ record ConnectDataReader(ByteBuffer in) {
                 values);
     }
 
-    /** The schema is needed only for structs. */
+    /** Reads the next value. The schema is needed only for structs. */
     @SuppressWarnings("JavaUtilDate") // Connect's type for times
     @Nullable
     Object value(@Nullable Schema schema) {

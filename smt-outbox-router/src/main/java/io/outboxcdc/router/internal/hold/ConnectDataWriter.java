@@ -78,7 +78,7 @@ final class ConnectDataWriter {
         }
     }
 
-    /** Seven bits to a byte, lowest first. */
+    /** Writes a varint: seven bits per byte, lowest first. */
     void number(long number) {
         long rest = number;
         for (; (rest >>> 7) != 0; rest >>>= 7) {

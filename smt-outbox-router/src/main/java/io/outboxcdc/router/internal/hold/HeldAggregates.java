@@ -62,7 +62,7 @@ final class HeldAggregates {
         return !due.isEmpty();
     }
 
-    /** The aggregates of the keys that have been due longest, which are then no longer due. */
+    /** Removes the keys that have waited longest for a release from {@link #due}, and returns their aggregates. */
     List<Aggregate> takeDue(int maxKeys) {
         List<UUID> keys = due.stream().limit(maxKeys).toList();
         keys.forEach(due::remove);

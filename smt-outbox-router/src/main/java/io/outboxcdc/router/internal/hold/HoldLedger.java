@@ -84,8 +84,8 @@ final class HoldLedger {
                 SELECT FROM {held} WHERE (hold_key, slot_name, aggregate_type) = (key, {slot}, type) AND removed_step IS NULL OFFSET 0)""";
 
     /**
-     * Joins dead letters to the operator's decisions. Applying one needs no step for undoing it, because the decision is kept and
-     * applies again if the stream repeats the dead letter.
+     * Joins dead letters to the operator's decisions. Applying a decision never has to be undone, because the decision is kept
+     * and applies again if the stream repeats the dead letter.
      */
     private static final String DECIDED = """
              {hold_decision} AS decision
@@ -131,7 +131,10 @@ final class HoldLedger {
         });
     }
 
-    /** A released event was rejected: it becomes a letter in its place, and the events released after it wait again. */
+    /**
+     * Turns a released event that was rejected into a dead letter at the same queue position, and holds the events released after
+     * it again.
+     */
     void holdAgain(Arrival letter, DeadLetterReason reason, List<Arrival> followers) throws SQLException {
         session.write(() -> {
             session.execute(REJECT_AGAIN, letter.aggregate().type(), reason.name(), letter.step());
@@ -141,7 +144,10 @@ final class HoldLedger {
         });
     }
 
-    /** Replaces redriven letters at {@code step}, and releases followers at the steps after it. */
+    /**
+     * Replaces dead letters with their redrives, and releases the next page of waiting events. The replacement is recorded as
+     * change number {@code step}, and each released event takes one of the following numbers.
+     */
     Page release(List<Aggregate> due, long step, SourceRecord position) throws SQLException {
         Object keys = texts(due, Aggregate::key);
         Object types = texts(due, Aggregate::type);
@@ -234,7 +240,7 @@ final class HoldLedger {
         return session.list(sql, row -> row.getObject(1, UUID.class), parameters);
     }
 
-    /** One array parameter. */
+    /** Maps the items to a text array, typed as {@code Object} so that varargs pass it as one SQL parameter. */
     private static <T> Object texts(List<T> items, Function<T, Object> part) {
         return items.stream().map(part).map(Object::toString).toArray(String[]::new);
     }

@@ -31,7 +31,8 @@ public record HoldOptions(Map<String, String> config) {
             return List.of();
         }
         List<String> needs = new ArrayList<>();
-        // The task reads keys as the router does, and relies on it to drop any record of a batch.
+        // The router must come first: the task reads keys from untransformed records, and relies on the router to drop
+        // any record that is held.
         if (!transforms().get(0).equals(prefix) || routers().size() > 1) {
             needs.add("one router, as the first of transforms");
         }

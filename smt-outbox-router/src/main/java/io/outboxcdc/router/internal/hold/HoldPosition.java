@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * What an offset says about the holds.
  *
- * @param step the holds' changes up to this step are covered by the offset
+ * @param step the sequence number of the last change to the hold tables that the offset covers
  * @param version a database with fewer writes than this has lost some
  */
 record HoldPosition(long step, long version) {

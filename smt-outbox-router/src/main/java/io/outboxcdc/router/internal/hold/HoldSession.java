@@ -95,7 +95,10 @@ final class HoldSession implements AutoCloseable {
         return result;
     }
 
-    /** Fails if another task has taken over, or if a failover has lost a write. */
+    /**
+     * Runs a transaction that first locks the slot's row in {@code <outbox>_hold_reader}. Fails if another task has taken over,
+     * or if a failover has lost a write.
+     */
     <T> T fenced(Work<T> work) throws SQLException {
         return transaction(() -> {
             if (!exists(
@@ -122,7 +125,7 @@ final class HoldSession implements AutoCloseable {
     }
 
     <T> List<T> list(String sql, RowMapper<T> reader, Object... parameters) throws SQLException {
-        // Debezium accepts only letters, digits and underscores in a slot's name.
+        // The slot's name needs no escaping, because Debezium accepts only letters, digits and underscores in it.
         String named = PLACEHOLDER
                 .matcher(sql)
                 .replaceAll(name -> Matcher.quoteReplacement(

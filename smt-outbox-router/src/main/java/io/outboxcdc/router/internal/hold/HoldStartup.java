@@ -48,7 +48,7 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
     private record Stored(
             long firstStep, long startLsn, long committed, long version, long undoneAfter, long undoneBefore) {
 
-        /** Whether the previous stream started here too, or created the slot, and stored nothing. */
+        /** Whether the previous stream also started at this position, or else created the slot and committed no step. */
         boolean startedAt(long position) {
             return startLsn == position || (startLsn == 0 && committed == firstStep);
         }
@@ -65,7 +65,8 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
     private record FormerSlot(String name, long committed, boolean active) {}
 
     /**
-     * Returns a result if and only if the router holds.
+     * Aligns the hold tables with the start offset. Returns a result if and only if {@code holding}, which stands for
+     * {@code on.invalid.event=hold}.
      *
      * @param sent how far the previous stream got, if Connect may yet store the offsets of its records
      */
@@ -165,8 +166,9 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
     }
 
     /**
-     * Makes the committed steps final, and undoes those after {@code step}. Events that came from the stream stay unless it repeats
-     * them: a duplicate is better than a gap.
+     * Finalizes the changes to the holds up to number {@code committed}, and undoes those after {@code step}. Events that came
+     * from the stream stay held unless it will repeat them: a duplicate is better than a gap. Returns whether anything was
+     * undone.
      */
     private boolean settle(String slot, long committed, long step, boolean streamRepeats) throws SQLException {
         session.execute("DELETE FROM {held} WHERE slot_name = ? AND removed_step <= ?", slot, committed);

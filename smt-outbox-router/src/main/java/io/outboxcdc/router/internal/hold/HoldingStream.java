@@ -87,7 +87,10 @@ final class HoldingStream {
         return batch;
     }
 
-    /** Returns false if the database is unavailable. The stream then restarts, and reads the record again. */
+    /**
+     * Holds a dead letter's aggregate, and returns whether the dead letter may be sent now. It is postponed at the limit of held
+     * aggregates, or if the database is unavailable. In an outage the stream restarts and reads the record again.
+     */
     boolean hold(ConnectRecord<?> record, Verdict.DeadLetter verdict) {
         // A released event stays in its queue even if the key column has changed since.
         Optional<Aggregate> aggregate =
@@ -176,7 +179,7 @@ final class HoldingStream {
         return new OfferedBatch(flowing, Map.of());
     }
 
-    /** Released records carry the stream's latest offset, so that the stored one never moves back. */
+    /** Releases the next page of held events. They carry the stream's latest offset, so that the stored offset never moves back. */
     private OfferedBatch release(SourceRecord position) throws SQLException {
         List<Aggregate> due = held.takeDue(KEYS_PER_PAGE);
         HoldLedger.Page page = ledger.release(due, ++step, position);

@@ -116,7 +116,10 @@ final class KeptRowWriter {
         return idsByTable.computeIfAbsent(table, first -> new ArrayList<>()).add(id);
     }
 
-    /** Keeps an empty list of rows, so that a refusal shows at the start and not at the first dead letter. */
+    /**
+     * Calls {@code <outbox>_keep_rows} with no ids, so that a missing privilege shows at the start and not at the first dead
+     * letter.
+     */
     void checkAccess() throws SQLException {
         disabled.remove(Safeguard.KEPT_ROWS);
         try (Session probe = Session.plain(settings)) {
@@ -135,7 +138,10 @@ final class KeptRowWriter {
         }
     }
 
-    /** Returns once retention knows the size above which letters omit columns. */
+    /**
+     * Reports to retention the size above which dead letters omit columns. Throws a retriable error if the database is
+     * unavailable.
+     */
     void reportLimit() {
         readLimit();
         if (limitPending) {

@@ -53,7 +53,10 @@ record OutboxObjects(TableId outbox) {
                         + " FROM pg_attribute WHERE attrelid = r.oid AND attname = 'event_id' AND atttypid = 'text'::regtype)");
     }
 
-    /** Omits a table that the connector captures, because the router would take its rows for events. */
+    /**
+     * Finds the captured outboxes that have the supporting object {@code suffix}. Omits an outbox if the connector captures that
+     * supporting table too, because the router would take its rows for events.
+     */
     private static List<OutboxObjects> find(Session session, StreamSettings settings, String suffix, String condition)
             throws SQLException {
         List<Optional<OutboxObjects>> found = session.list(

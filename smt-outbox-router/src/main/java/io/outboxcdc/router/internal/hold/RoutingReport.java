@@ -10,7 +10,10 @@ import org.slf4j.LoggerFactory;
 import java.sql.SQLException;
 import java.util.Map;
 
-/** Tells the audit when a task starts with other transforms. A monitor that was down would take a temporary filter for a loss. */
+/**
+ * Tells the audit when a task starts with changed transforms. A monitor that was down while a temporary filter applied would
+ * otherwise report the filtered events as lost.
+ */
 final class RoutingReport {
 
     private static final Logger LOG = LoggerFactory.getLogger(RoutingReport.class);
@@ -29,7 +32,7 @@ final class RoutingReport {
 
     private RoutingReport() {}
 
-    /** A failure does not stop delivery. */
+    /** Stores the task's routing digest for the audit. A failure is only logged, so that it does not stop delivery. */
     static void send(StreamSettings stream, Map<String, String> config) {
         try (Session session = Session.plain(stream)) {
             session.one(SETTINGS, row -> true);

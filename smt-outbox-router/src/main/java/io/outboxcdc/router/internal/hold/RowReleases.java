@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Releases a row that was kept for this slot once its event is committed to its topic. The row is kept before the dead letter is
- * committed, so after an aborted transaction and a corrected configuration there may be no dead letter whose resolution would release it.
+ * Ends a row's protection from retention for this slot once its event is committed to its topic. A row is protected before its
+ * dead letter commits. After an aborted transaction and a corrected configuration, there may thus be no dead letter whose
+ * resolution would release the row.
  */
 final class RowReleases {
     /** How many of the newest kept rows are watched. It covers several batches, and so all entries of an aborted transaction. */
@@ -31,7 +32,7 @@ final class RowReleases {
         this.slot = slot;
     }
 
-    /** Skips an outbox whose scripts predate 0.4.0. */
+    /** Starts watching the rows that are protected from retention for this slot. Skips an outbox whose scripts predate 0.4.0. */
     void load(Session session, OutboxObjects outbox) throws SQLException {
         session.ifAllowed(
                         "SELECT ARRAY(SELECT event_id FROM " + outbox.related("kept_row")

@@ -25,7 +25,7 @@ final class SteppedOffset extends AbstractMap<String, Object> {
         this.session = session;
     }
 
-    /** 0 for a record without an offset. */
+    /** The step (sequence number) in the record's offset; 0 if it has none. */
     static long stepOf(ConnectRecord<?> record) {
         return record instanceof SourceRecord source && source.sourceOffset() instanceof SteppedOffset stepped
                 ? stepped.step

@@ -45,7 +45,10 @@ public final class TaskGate extends EventGate implements RejectionHistory {
         retry = new DatabaseRetry(Optional.of(worker));
     }
 
-    /** From now on, the rows of complete letters are kept by the returned action, which must run before each Kafka commit. */
+    /**
+     * Defers protecting the rows of complete dead letters from retention. The returned action protects them, and must run before
+     * each Kafka commit.
+     */
     public Runnable deferUntilCommit() {
         deferred = true;
         return () -> keptRows.ifPresent(KeptRowWriter::beforeCommit);
@@ -86,7 +89,7 @@ public final class TaskGate extends EventGate implements RejectionHistory {
         }
     }
 
-    /** Takes an offset that Kafka has committed. */
+    /** Tells the holds that Kafka has committed this offset, so that the changes it covers can become final. */
     public void committed(Map<String, ?> offset) {
         holds.ifPresent(stream -> HoldPosition.of(offset).ifPresent(stream::committed));
     }
@@ -122,7 +125,7 @@ public final class TaskGate extends EventGate implements RejectionHistory {
 
     @Override
     public void recordEvent(OutboxEvent event) {
-        // Only a commit proves that Kafka has the event.
+        // Release a kept row only with transactions, because only a commit proves that Kafka has the event.
         if (deferred && keptRows.isPresent()) {
             keptRows.get().published(event);
         }

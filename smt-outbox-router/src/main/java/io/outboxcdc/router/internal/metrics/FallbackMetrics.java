@@ -25,7 +25,10 @@ public final class FallbackMetrics {
 
     private static final Metrics METRICS = new Metrics();
 
-    /** A task may close after its successor has started, and must then leave the successor's metrics alone. */
+    /**
+     * The counters that currently back each metric. A task may close after its successor has started, and must then leave the
+     * successor's metrics alone.
+     */
     private static final Map<MetricName, LocalCounts> OWNERS = new HashMap<>();
 
     private FallbackMetrics() {}

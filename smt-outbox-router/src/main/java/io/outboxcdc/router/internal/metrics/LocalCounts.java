@@ -30,7 +30,7 @@ public final class LocalCounts {
         adder(dropped, rule).increment();
     }
 
-    /** Headers of one row that were left out, since their names are empty, reserved or taken. */
+    /** Counts the headers of one row that were omitted because their names are empty, reserved or already set. */
     public void headerCollisions(int headers) {
         headerCollisions.add(headers);
     }
@@ -40,7 +40,7 @@ public final class LocalCounts {
         invalidTraces.increment();
     }
 
-    /** A time column that Kafka would refuse, replaced by the time of the change. */
+    /** Counts a row whose timestamp was replaced because Kafka would reject it. */
     public void replacedTime() {
         replacedTimes.increment();
     }

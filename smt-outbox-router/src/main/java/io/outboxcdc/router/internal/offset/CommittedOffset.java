@@ -17,13 +17,16 @@ public final class CommittedOffset {
     private @Nullable Map<String, ?> reported;
     private volatile Map<String, ?> latest = Map.of();
 
-    /** Takes and returns the offset that was read from Kafka at a start. */
+    /** Sets {@link #latest} to the offset that was read from Kafka at a start, and returns it. */
     public Map<String, ?> loaded(Map<String, ?> stored) {
         latest = stored;
         return stored;
     }
 
-    /** Takes a sent record of a committed transaction. Connect reports them in the order of their acknowledgements. */
+    /**
+     * Keeps the offset of the committed record with the highest sequence number. Connect reports records in acknowledgement
+     * order, which can differ from send order.
+     */
     public void recordCommitted(long recordSequence, Map<String, ?> offset) {
         if (recordSequence > sequence) {
             sequence = recordSequence;

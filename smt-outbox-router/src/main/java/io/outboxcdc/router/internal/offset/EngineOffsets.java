@@ -55,7 +55,10 @@ public final class EngineOffsets {
         return durable;
     }
 
-    /** Call it from the task's {@code commit}, which the engine calls after a successful write and before the next. */
+    /**
+     * Records the store's current offset as durable. Call it from the task's {@code commit}, which the engine calls after a
+     * successful write and before the next.
+     */
     public void flushed(Map<String, String> partition) {
         durable = Objects.requireNonNullElse(reader.offset(partition), Map.of());
     }

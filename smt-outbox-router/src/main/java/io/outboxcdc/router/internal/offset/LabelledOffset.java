@@ -14,7 +14,7 @@ public final class LabelledOffset extends AbstractMap<String, Object> {
     private final Supplier<Map<String, ?>> labels;
     private final long start;
 
-    /** {@code start} stands in for the last commit until the stream has had one. */
+    /** {@code start} is the stream's start LSN, which is used as {@code lsn_commit} until the stream has read a commit. */
     public LabelledOffset(Map<String, ?> offset, Supplier<Map<String, ?>> labels, long start) {
         this.offset = offset;
         this.labels = labels;
@@ -27,7 +27,8 @@ public final class LabelledOffset extends AbstractMap<String, Object> {
         all.putAll(labels.get());
         all.putIfAbsent(SourceOffset.COMMIT, start);
         if (!all.containsKey(SourceOffset.PROCESSED)) {
-            // Debezium's own class would resume at this LSN, so it must not be the end of the WAL.
+            // Before the first message, Debezium sets this LSN to the end of the WAL. The stock connector would resume
+            // there and skip events.
             all.put(SourceOffset.LSN, start);
         }
         return Collections.unmodifiableMap(all).entrySet();

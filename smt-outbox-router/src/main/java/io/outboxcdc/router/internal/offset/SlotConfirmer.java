@@ -28,7 +28,7 @@ public final class SlotConfirmer {
     public SlotConfirmer(String name, Supplier<Map<String, ?>> confirmable, Consumer<Map<String, ?>> slot) {
         this.confirmable = confirmable;
         this.slot = slot;
-        // One waiting request stands for all later ones.
+        // Queue one request and discard further ones, because each confirms the latest offset when it runs.
         executor = new ThreadPoolExecutor(
                 1,
                 1,
@@ -43,7 +43,7 @@ public final class SlotConfirmer {
                 new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    /** Never blocks. */
+    /** Requests a confirmation of the latest offset. Never blocks. */
     public void request() {
         executor.execute(this::confirm);
     }
@@ -62,7 +62,7 @@ public final class SlotConfirmer {
         close();
     }
 
-    /** To be called before the stream's continuity check is discarded. */
+    /** Stops confirming. Call it before the stream's continuity check, which supplies the offsets, is discarded. */
     public void close() {
         closed = true;
         executor.shutdown();
@@ -71,7 +71,8 @@ public final class SlotConfirmer {
     private void confirm() {
         try {
             Map<String, ?> offset = closed ? Map.of() : confirmable.get();
-            // After a close, the offset may have been checked against another stream, or none.
+            // Test closed again: after a concurrent close, the offset may have been checked against another stream, or
+            // not at all.
             if (!closed && !offset.isEmpty()) {
                 slot.accept(offset);
             }

@@ -14,7 +14,7 @@ import java.util.Optional;
 public record StoredPosition(Kind kind, long commit, long farthest, long transaction, long commitMicros) {
 
     public enum Kind {
-        /** Where a stream started. No message has to end there. */
+        /** Where a stream started, which need not be the end of a WAL message. */
         START,
         /** After a commit, or after a message outside a transaction. */
         BETWEEN_TRANSACTIONS,

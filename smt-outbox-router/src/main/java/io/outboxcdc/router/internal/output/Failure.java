@@ -49,7 +49,8 @@ record Failure(List<Throwable> causes) {
         boolean typeCheck = origin().filter(
                         frame -> TYPE_CHECK.matcher(frame.getClassName()).matches())
                 .isPresent();
-        // Any other error in a client is an unreadable response, such as a login page.
+        // Any other error in a schema registry's client means an unreadable response, such as a login page, so the
+        // record is not at fault.
         return hasType(SETUP) || causes.stream().anyMatch(cause -> passed(cause, ".rest.client."))
                 ? Optional.empty()
                 : Optional.of(new RejectedException(reason, typeCheck ? Scope.TYPE : Scope.UNKNOWN, why));

@@ -51,7 +51,10 @@ public final class GuardedChain implements AutoCloseable {
         }
     }
 
-    /** With {@code errors.tolerance=all} Connect skips the failed record. No later one may then move the offset past it. */
+    /**
+     * Rethrows the chain's earlier failure. With {@code errors.tolerance=all} Connect skips the failed record, and no later
+     * record may move the offset past it.
+     */
     public void throwIfFailed() {
         if (failure != null) {
             throw failure;

@@ -29,7 +29,7 @@ final class GuardedOutput extends Output {
     @Override
     @SuppressWarnings("unchecked") // a source task has only SourceRecords
     public <R extends ConnectRecord<R>> @Nullable R event(R event, boolean expanded) throws RejectedException {
-        // Read first, because some transforms change the headers of their input.
+        // Read the headers before converting, because some transforms change the headers of their input.
         Object id = event.headers().lastWithName(HeaderNames.ID).value();
         boolean replayed = event.headers().lastWithName(HeaderNames.REPLAY) != null;
         try {
@@ -43,7 +43,10 @@ final class GuardedOutput extends Output {
         }
     }
 
-    /** Transforms may change a letter's topic and key, and add headers. They cannot drop it, or change its value or own headers. */
+    /**
+     * Transforms and converts a dead letter. Transforms may change its topic and key, and add headers. They cannot drop it, or
+     * change its value or existing headers.
+     */
     @Override
     @SuppressWarnings("unchecked") // a source task has only SourceRecords
     public <R extends ConnectRecord<R>> R letter(R record) {

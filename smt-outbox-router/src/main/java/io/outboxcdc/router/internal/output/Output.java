@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 
 /**
- * What follows the router: later transforms and the converters. This base class leaves them to Connect. A {@link GuardedChain} binds
- * its own to the task's thread while it applies a router.
+ * What follows the router: later transforms and the converters. This base class leaves them to Connect. A {@link GuardedChain}
+ * binds a subclass to the task's thread while it applies a router.
  */
 public class Output {
 
@@ -20,7 +20,8 @@ public class Output {
     }
 
     /**
-     * Returns the record to hand to Connect unchanged, or null if a later transform filters the event out.
+     * Passes an event through the steps after the router. Returns the record that the router must hand to Connect as it is, or
+     * null if a later transform filters the event out.
      *
      * @param expanded whether the value's schema is inferred from each row
      */
@@ -28,7 +29,7 @@ public class Output {
         return event;
     }
 
-    /** Returns the record to hand to Connect unchanged. */
+    /** As {@link #event}, for a dead letter, which is never dropped or rejected. */
     public <R extends ConnectRecord<R>> R letter(R letter) {
         return letter;
     }

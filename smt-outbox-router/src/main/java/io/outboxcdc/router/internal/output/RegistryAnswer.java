@@ -30,7 +30,8 @@ record RegistryAnswer(int status, String error) {
     }
 
     boolean isOutage() {
-        // Without a response, Apicurio names the client's exception.
+        // Status 0 means no response, and Apicurio's error is then the name of the client's exception. TLS, parsing and
+        // URL errors are not outages.
         return (status == 0 && !error.matches("(SSL|Json|URI|Mismatched|Unrecognized).*"))
                 || status == 408
                 || status == 429

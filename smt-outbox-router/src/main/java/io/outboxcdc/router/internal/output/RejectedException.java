@@ -11,7 +11,7 @@ public final class RejectedException extends Exception {
     enum Scope {
         /** It concerns this record's size or schema. */
         RECORD,
-        /** The step takes another type of data. */
+        /** The transform or converter does not accept the record's data type. */
         TYPE,
         UNKNOWN
     }

@@ -29,7 +29,10 @@ final class RejectionStreak {
         unchecked.clear();
     }
 
-    /** {@code typeVaries} tells whether another row could have reached the failed step with another type. */
+    /**
+     * Counts a rejection, and throws if the configuration appears to be at fault. {@code typeVaries} tells whether another row
+     * could have reached the failed transform or converter with another data type.
+     */
     void rejected(Object eventId, RejectedException rejection, boolean typeVaries) {
         if (limit == 0 || history.isReleasing() || (anyAccepted && rejection.scope == Scope.RECORD)) {
             return;

@@ -20,7 +20,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /** Adapts records to RabbitMQ or NATS. Debezium Server exits on a message that its broker refuses, and again after each restart. */
 public record BrokerMessages(Broker broker) {
 
-    /** Fits JetStream's 64 KiB and an AMQP frame, and with the default {@code max.record.bytes} also the default {@code max_payload}. */
+    /**
+     * The limit on a message's headers. It fits JetStream's 64 KiB and an AMQP frame. With the default {@code max.record.bytes},
+     * the whole message also fits the default {@code max_payload} of NATS.
+     */
     private static final int MAX_HEADER_BYTES = 48_000;
 
     private static final int MAX_LETTER_HEADER_BYTES = 4_000;
@@ -51,7 +54,8 @@ public record BrokerMessages(Broker broker) {
             }
         }
         if (broker == Broker.NATS) {
-            // A restart repeats the position. A redrive or replay has a new one, so JetStream does not drop it.
+            // JetStream deduplicates on Nats-Msg-Id, here the event id and LSN. A duplicate after a restart has the
+            // same LSN and is dropped. A redrive or replay has a new LSN and is kept.
             Object id = event.headers().lastWithName(HeaderNames.ID).value();
             row.source().lsn().ifPresent(lsn -> headers.addString("Nats-Msg-Id", encoded(id + "@" + lsn)));
         }
@@ -74,7 +78,10 @@ public record BrokerMessages(Broker broker) {
                 event.invalidTrace());
     }
 
-    /** A dead letter must always be accepted, so an overlong id is left to its body. */
+    /**
+     * Encodes a dead letter's headers for the broker. The broker must accept every dead letter, so overlong headers are omitted.
+     * An overlong id then appears only in the body.
+     */
     Headers letterHeaders(Headers original) {
         if (broker == Broker.KAFKA) {
             return original;

@@ -139,7 +139,10 @@ public record CloudEvents(Optional<String> source, Optional<String> payloadType)
                 .map(known -> Instant.ofEpochMilli(known).toString());
     }
 
-    /** Sorts as text in the order of commits, and within a transaction in the order of its statements. */
+    /**
+     * Converts Debezium's {@code source.sequence} to text that sorts in commit order, and within a transaction in statement
+     * order.
+     */
     private static Optional<String> sequence(String positions) {
         Matcher both = SEQUENCE.matcher(positions);
         return both.matches()

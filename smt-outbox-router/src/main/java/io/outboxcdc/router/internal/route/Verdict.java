@@ -17,7 +17,7 @@ public sealed interface Verdict {
      *
      * @param headers        to be set, each name once; other headers of the record stay
      * @param replacedTime   whether the row's time was one that Kafka would refuse
-     * @param droppedHeaders how many of the row's headers were left out for their names
+     * @param droppedHeaders how many of the row's headers were omitted because their names are invalid, reserved or already set
      * @param invalidTrace   whether the row's trace was left out
      */
     record Publish(

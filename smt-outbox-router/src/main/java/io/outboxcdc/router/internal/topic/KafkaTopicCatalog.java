@@ -37,13 +37,13 @@ public final class KafkaTopicCatalog extends TopicCatalog {
 
     private static final Duration LIMITS_TTL = Duration.ofSeconds(10);
 
-    /** Leaves time for a request to end before the limits expire. */
+    /** How often topic limits are refreshed. It leaves time for a request to finish before the cached limits expire. */
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(6);
 
-    /** For which topics exist: Connect creates one right after its first record is routed. */
+    /** How long the list of topics is cached. It is short, because Connect creates a topic right after its first record is routed. */
     private static final Duration EXISTENCE_TTL = Duration.ofSeconds(1);
 
-    /** A task with more topics than this probably writes their siblings too. */
+    /** A task that has written this many topics probably writes the others with the same prefix too. */
     private static final int TOPICS_BEFORE_PREFETCH = 3;
 
     private static final int MAX_PREFETCHED = 200;
@@ -147,7 +147,10 @@ public final class KafkaTopicCatalog extends TopicCatalog {
         return lastKnown(topic);
     }
 
-    /** A backlog over many topics would otherwise spend its first transaction on one lookup after another. */
+    /**
+     * Reads a topic's limits for the first time, and may prefetch those of other topics. A backlog over many topics would
+     * otherwise spend its first transaction on one lookup after another.
+     */
     private TopicLimits firstLimits(String topic) {
         prefetched.values().removeIf(Cached::expired);
         if (limits.size() >= TOPICS_BEFORE_PREFETCH && !prefetched.containsKey(topic)) {
@@ -161,7 +164,10 @@ public final class KafkaTopicCatalog extends TopicCatalog {
         return lastKnown(topic);
     }
 
-    /** An answer, or a denial, counts only once the task writes that topic. */
+    /**
+     * Requests the limits of the other topics with the same prefix. An answer, or a denial, takes effect only once the task
+     * writes that topic.
+     */
     private void prefetchSiblings(String topic) {
         String prefix = topic.substring(0, topic.lastIndexOf('.') + 1);
         if (prefix.isEmpty() || !names.value.contains(topic)) {
@@ -206,7 +212,8 @@ public final class KafkaTopicCatalog extends TopicCatalog {
     private Cached<TopicLimits> updated(TopicLimits old, Request request) {
         TopicLimits known = old;
         try {
-            // In two steps: a producer may always describe its topic, but needs another ACL for the configuration.
+            // Apply the partition count first, so that it is kept if reading the configuration fails. A producer may
+            // always describe its topic, but needs another ACL for the configuration.
             known = known.withPartitions(request.description.get().partitions().size());
             known = known.with(request.config.get());
         } catch (ExecutionException | InterruptedException e) {

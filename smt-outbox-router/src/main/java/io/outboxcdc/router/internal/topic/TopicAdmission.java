@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 /** Decides whether an event may create a topic, given the cluster's topics and those used since the start. Thread-safe. */
 final class TopicAdmission {
 
-    /** Bounds the memory of a router without a cap; later topics are checked against the catalog only. */
+    /**
+     * How many topic names are remembered, which bounds memory if the number of topics is unlimited. Further topics are checked
+     * against the catalog only.
+     */
     private static final int TOPICS_KEPT = 10_000;
 
     private final Pattern eventTopic;

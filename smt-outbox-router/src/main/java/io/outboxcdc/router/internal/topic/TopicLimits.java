@@ -23,7 +23,7 @@ public record TopicLimits(
     /** Compression enlarges random data by less than one byte in this many. */
     private static final int COMPRESSION_GROWTH = 1_024;
 
-    /** A record keeps aging until the broker receives it. */
+    /** The margin on a topic's maximum timestamp age, because a record keeps aging until the broker receives it. */
     private static final long TRANSIT_MILLIS = 120_000;
 
     /** The size of key, value and headers that fits even if it does not compress. */

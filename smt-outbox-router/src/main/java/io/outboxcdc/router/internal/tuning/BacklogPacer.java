@@ -18,10 +18,16 @@ final class BacklogPacer {
     private static final long MAX_INTERVAL_MILLIS = 200;
     private static final long STEP_MILLIS = 10;
 
-    /** A slower stream is never delayed, even if clock skew makes it look old. */
+    /**
+     * The lowest event rate that counts as a backlog. A slower stream is never delayed, even if clock skew makes its events look
+     * old.
+     */
     private static final int MIN_EVENTS_PER_MILLI = 2;
 
-    /** A full queue would block the reader. */
+    /**
+     * The fraction of the batch size, or of the queue's byte limit, at which waiting ends. A full queue would block Debezium's
+     * reader.
+     */
     private static final double MAX_FILL = 0.75;
 
     private final ChangeEventQueueMetrics queue;

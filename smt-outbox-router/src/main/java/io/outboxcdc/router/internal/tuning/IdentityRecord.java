@@ -35,7 +35,7 @@ public final class IdentityRecord extends SourceRecord {
                 .toList();
     }
 
-    /** Rises in the order in which the copies were made, which must be the order in which Connect gets them. */
+    /** A number that increases with each record created. Records must be created in the order in which Connect receives them. */
     public long sequence() {
         return sequence;
     }

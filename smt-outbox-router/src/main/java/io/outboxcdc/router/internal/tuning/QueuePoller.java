@@ -12,8 +12,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Parks until Debezium's queue has a record. The queue's own poll waits a whole interval for a full batch, and spins through the last
- * millisecond. It signals and returns as soon as it holds a batch, so this class sets the batch size to what it waits for. For one thread.
+ * Parks until Debezium's queue has a record. The queue's own poll waits a whole interval for a full batch, and spins through the
+ * last millisecond. The queue wakes a waiting thread only for a full batch, so this class sets the queue's batch size to the
+ * number of records that it waits for. Not thread-safe.
  */
 final class QueuePoller {
 

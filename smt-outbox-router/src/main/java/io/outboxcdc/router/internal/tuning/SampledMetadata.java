@@ -40,14 +40,14 @@ final class SampledMetadata implements EventMetadataProvider {
         return summary;
     }
 
-    /** The meter keeps its previous value when it gets null. */
+    /** Returns null for an event that is not sampled, which makes the meter keep its previous value. */
     @Override
     public @Nullable Instant getEventTimestamp(
             DataCollectionId source, OffsetContext offset, Object key, Struct value) {
         return sampleNext() ? exact.getEventTimestamp(source, offset, key, value) : null;
     }
 
-    /** Follows the decision for the timestamp, which the meter asks for first. */
+    /** Returns null unless {@link #getEventTimestamp}, which the meter calls first, sampled this event. */
     @Override
     public @Nullable Map<String, String> getEventSourcePosition(
             DataCollectionId source, OffsetContext offset, Object key, Struct value) {

@@ -19,7 +19,7 @@ public final class SharedSourceSchema extends PostgresSourceInfoStructMaker {
 
     private @Nullable Schema shared;
 
-    /** Leaves a class that the user has configured in place. */
+    /** Sets this class as {@code sourceinfo.struct.maker}, unless the user has configured another. */
     public static void addTo(Map<String, String> settings) {
         settings.putIfAbsent("sourceinfo.struct.maker", SharedSourceSchema.class.getName());
     }

@@ -58,7 +58,10 @@ final class SocketWait implements DelayStrategy {
         return idle && (awaitInput() || sleep.sleepWhen(true));
     }
 
-    /** False if it cannot wait. The driver reports a broken connection at its next read or write. */
+    /**
+     * Waits for input on the replication socket, and returns false if that is not possible. I/O errors are ignored, because the
+     * driver reports a broken connection at its next read or write.
+     */
     private boolean awaitInput() {
         try {
             Input current = unsupported ? null : currentInput();
@@ -79,7 +82,7 @@ final class SocketWait implements DelayStrategy {
         }
     }
 
-    /** False at the end of the stream, where a read returns at once. */
+    /** Waits for input or a timeout. Returns false at the end of the stream, where a read returns at once. */
     static boolean await(Socket socket, VisibleBufferedInputStream buffer) throws IOException {
         int timeout = socket.getSoTimeout();
         long start = System.nanoTime();

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
-/** Installs cheaper versions of Debezium's collaborators. The stream is correct with either, so it may already run. */
+/**
+ * Replaces some of Debezium's internal objects with cheaper versions. The stream is correct with either version, so they can be
+ * replaced while it runs.
+ */
 public final class StreamTuning {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamTuning.class);
@@ -77,7 +80,7 @@ public final class StreamTuning {
         heap.close();
     }
 
-    /** Debezium creates its reader on another thread, after any snapshot. */
+    /** Installs {@link SocketWait} if Debezium's reader exists yet. Debezium creates it on another thread, after any snapshot. */
     private void tuneReader() {
         try {
             Object source = PrivateFields.field(coordinator, "streamingSource").get(coordinator);

@@ -107,7 +107,8 @@ record OptionConflict(Check check, Function<Map<String, Object>, Optional<String
         }
         String before = replacement.substring(0, reference.start());
         String after = replacement.substring(reference.end());
-        // Without fixed text, any topic matches some type, so the conflict shows only in the allow list or a row.
+        // If the replacement is only a group reference, some aggregate type maps to every topic. A conflict can then be
+        // detected only in the allow list, or when a row is routed.
         boolean alone = before.isEmpty() && after.isEmpty();
         boolean fits =
                 topic.length() > before.length() + after.length() && topic.startsWith(before) && topic.endsWith(after);

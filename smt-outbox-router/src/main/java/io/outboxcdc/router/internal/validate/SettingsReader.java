@@ -88,7 +88,10 @@ public final class SettingsReader {
         return new SettingsReader(texts.keySet(), values).settings();
     }
 
-    /** Omits the value, which may be a misplaced secret. */
+    /**
+     * The error message for an unknown option; empty if the name is known. It omits the option's value, which may be a misplaced
+     * secret.
+     */
     private static Optional<String> unknown(String name) {
         List<String> known =
                 Arrays.stream(RouterOption.values()).map(option -> option.key).toList();
