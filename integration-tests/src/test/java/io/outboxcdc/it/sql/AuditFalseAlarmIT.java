@@ -1,9 +1,13 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.health.Health;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.operations.audit.Audit;
+import io.outboxcdc.operations.audit.RoutingChange;
+import io.outboxcdc.service.PostgresUrl;
 import org.junit.jupiter.api.Test;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -93,6 +97,24 @@ class AuditFalseAlarmIT extends AuditedDatabase {
 
         List<String> lost = write("order", 1);
         assertThat(missing()).isEqualTo(lost);
+    }
+
+    @Test
+    void aReportedDeploymentExcusesAbsentEventsOnlyIfItChangesTheRouting() throws Exception {
+        start();
+        DatabaseAddress address = new DatabaseAddress(PostgresUrl.parse(database.url("outbox_monitor"), Map.of()));
+        Map<String, String> previous = new HashMap<>(connector);
+
+        previous.put("poll.interval.ms", "77");
+        List<String> lost = write("order", 1);
+        RoutingChange.report(address, previous, connector);
+        assertThat(missing()).isEqualTo(lost);
+
+        previous.put("transforms", "outbox,drop");
+        write("order", 2);
+        RoutingChange.report(address, previous, connector);
+        assertThat(missing()).isEqualTo(lost);
+        assertThat(facts().progress().orElseThrow().unverified()).isEqualTo(2);
     }
 
     @Test
