@@ -62,6 +62,9 @@ class MySqlIT {
                         return pipeline.read("plain.shop-eu.outbox").stream()
                                 .anyMatch(change -> change.value().contains("\"op\":\"c\""));
                     });
+
+            assertThatThrownBy(() -> pipeline.server.sql("SET GLOBAL log_bin_compress = ON;" + insert(0, 1)))
+                    .hasMessageContaining("log_bin_compress=OFF");
         }
     }
 
@@ -69,6 +72,11 @@ class MySqlIT {
     void mySqlDelivers() throws Exception {
         try (MySqlPipeline pipeline = new MySqlPipeline(Flavor.MYSQL, folder)) {
             followThePage(pipeline);
+
+            pipeline.server.sql("SET binlog_transaction_compression = ON;" + insert(10, 20));
+            assertThat(pipeline.awaitIds(EVENTS, 16)).hasSize(16);
+            pipeline.server.sql("SET GLOBAL binlog_error_action = IGNORE_ERROR");
+            assertThatThrownBy(pipeline::applyScript).hasMessageContaining("binlog_error_action");
         }
     }
 
