@@ -64,6 +64,23 @@ final class RepairAudit {
         if (!ENABLED) {
             return;
         }
+        compareAllRows();
+        skipped.clear();
+        assertNoFalseAlarm();
+        assertThat(Sql.number(pipeline.database, "SELECT max(verified) FROM outbox_audit_mark"))
+                .isPositive();
+    }
+
+    /** Retention keeps a partition until its rows are compared. Returns false if a stopped connector prevents that. */
+    boolean catchUp() throws SQLException {
+        boolean running = model.slots.stream().allMatch(SlotState.READ::equals);
+        if (ENABLED && running) {
+            compareAllRows();
+        }
+        return !ENABLED || running;
+    }
+
+    private void compareAllRows() throws SQLException {
         long xid = Sql.number(pipeline.database, "SELECT pg_current_xact_id()::text::bigint");
         await().atMost(RepairPipeline.SOON)
                 .pollInSameThread()
@@ -72,10 +89,6 @@ final class RepairAudit {
                     round();
                     return Sql.isTrue(pipeline.database, "SELECT max(before_xid) > ? FROM outbox_audit_mark", xid);
                 });
-        skipped.clear();
-        assertNoFalseAlarm();
-        assertThat(Sql.number(pipeline.database, "SELECT max(verified) FROM outbox_audit_mark"))
-                .isPositive();
     }
 
     private void assertNoFalseAlarm() throws SQLException {

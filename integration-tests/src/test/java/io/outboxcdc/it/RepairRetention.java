@@ -11,7 +11,7 @@ import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Every row has expired. Which ones go depends on the slots' positions, so the model only says which must stay. */
-record RepairRetention(RepairPipeline pipeline, RepairModel model) {
+record RepairRetention(RepairPipeline pipeline, RepairModel model, RepairAudit audit) {
     /** Backdates the current partition's record, seals it, and creates its successor. */
     private static final String EXPIRE_PARTITION = """
             DELETE FROM outbox_partition WHERE dropped_at IS NOT NULL;
@@ -36,7 +36,8 @@ record RepairRetention(RepairPipeline pipeline, RepairModel model) {
 
     private void maintain(boolean bySql) throws Exception {
         if (pipeline.layout == Layout.PARTITIONED
-                && Sql.isTrue(pipeline.database, "outbox_slots_behind(NULL) IS NULL")) {
+                && Sql.isTrue(pipeline.database, "outbox_slots_behind(NULL) IS NULL")
+                && audit.catchUp()) {
             pipeline.execute(EXPIRE_PARTITION);
         }
         for (int round = 0; round < 2; round++) {

@@ -29,6 +29,7 @@ final class RepairSequence {
     private final RepairModel model;
     private final RepairSettings settings;
     private final RepairChecks checks;
+    private final RepairAudit audit;
     private final List<String> keys = new ArrayList<>();
     private final List<String> steps = new ArrayList<>();
 
@@ -39,6 +40,7 @@ final class RepairSequence {
         this.model = new RepairModel(pipeline.shards.size(), holds(seed));
         this.settings = new RepairSettings(pipeline, model, "tenant_" + Long.toHexString(seed));
         this.checks = new RepairChecks(pipeline, model);
+        this.audit = new RepairAudit(pipeline, model);
         for (int key = 0; key < 2; key++) {
             keys.add(Sql.text(
                     pipeline.database,
@@ -59,7 +61,6 @@ final class RepairSequence {
             pipeline.records().clear();
             steps.add(model.holds ? "hold" : "dead-letter");
             settings.deploy();
-            RepairAudit audit = new RepairAudit(pipeline, model);
             audit.round();
             write(5);
             while (steps.size() < STEPS) {
@@ -245,7 +246,7 @@ final class RepairSequence {
     private void retention() throws Exception {
         boolean bySql = oneIn(2);
         steps.add(bySql ? "retention by CALL" : "retention");
-        new RepairRetention(pipeline, model).run(bySql);
+        new RepairRetention(pipeline, model, audit).run(bySql);
     }
 
     private void fault(int shard) throws SQLException {
