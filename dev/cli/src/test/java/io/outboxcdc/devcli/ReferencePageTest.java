@@ -103,6 +103,9 @@ class ReferencePageTest {
             exitCodes.remove("0");
         }
         spec.usageMessage().exitCodeList(exitCodes);
+        if (exitCodes.isEmpty()) {
+            spec.usageMessage().exitCodeListHeading("");
+        }
     }
 
     /** {@code describedAt} collects the first command that describes each flag, to which later commands refer. */
