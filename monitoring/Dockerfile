@@ -1,7 +1,7 @@
 # The slot monitor, with outboxctl beside it. Build it from the project's root:
 #   mvn -Dquick -DskipTests package
 #   docker build -f monitoring/Dockerfile -t outbox-monitor .
-# An image with glibc: the library that reads zstd, which a topic may be compressed with, needs it.
+# The base image needs glibc, for the native library that reads zstd-compressed topics.
 ARG JAVA_IMAGE=eclipse-temurin:21-jre
 
 FROM ${JAVA_IMAGE} AS layers
@@ -12,7 +12,7 @@ COPY connector-configs/*.json /layers/own/opt/outbox/connector-configs/
 COPY sql/ /layers/own/opt/outbox/sql/
 COPY monitoring/src/main/docker/ /layers/own/opt/outbox/bin/
 # The monitor's class path is a folder of its own jars only, linked where outboxctl has the same ones.
-# One time for all files, so that two builds of one commit give the same layers.
+# All files get the same timestamp, so that two builds of one commit give the same layers.
 RUN set -eu; \
     cd /all; \
     mkdir -p /layers/libraries/opt/outbox/lib /layers/own/opt/outbox/monitor /layers/state/var/lib/slot-monitor; \
@@ -33,7 +33,7 @@ LABEL org.opencontainers.image.title="Slot monitor and outboxctl" \
       org.opencontainers.image.licenses="Apache-2.0"
 
 COPY --from=layers /layers/libraries/ /
-# After the libraries, since it changes more often.
+# The project's own files follow the libraries, since they change more often.
 COPY --from=layers /layers/own/ /
 COPY --from=layers /layers/state/ /
 

@@ -1,5 +1,5 @@
 # What Prometheus' JMX exporter shows of a Kafka Connect worker: docs/how-to/watch-the-connect-worker.md
-# A worker shows the connectors and tasks that it runs itself. JMX has unusual names in quotes.
+# A worker shows the connectors and tasks that it runs itself. JMX quotes names with special characters.
 includeObjectNames:
   - debezium.postgres:type=connector-metrics,context=streaming,*
   - kafka.connect:type=connect-worker-metrics
@@ -12,7 +12,7 @@ includeObjectNames:
 lowercaseOutputName: true
 
 rules:
-  # The router. By its attributes, since other transforms can have metrics of this type too.
+  # Router metrics are matched by attribute name, since other transforms can have metrics of this type too.
   - pattern: 'kafka.connect<type=plugins, connector="?(.+?)"?, task=(\d+), transformation=[^,]+, (reason|rule)=(\w+)><>(dead-letter|dropped)-total:'
     name: outbox_router_$5_total
     type: COUNTER
@@ -24,7 +24,7 @@ rules:
     labels: {connector: $1, task: $2}
     help: Events by routing outcome
 
-  # Connect. A state is a label of the one series that there is.
+  # Connect metrics. Each connector and task has one status series, with its current state as a label.
   - pattern: 'kafka.connect<type=connector-metrics, connector="?(.+?)"?><>status: (.+)'
     name: kafka_connect_connector_status
     value: 1
@@ -58,7 +58,7 @@ rules:
     labels: {connector: $1, task: $2}
     help: Records that the task's producer failed to send or retried
 
-  # Debezium, which calls a connector by its topic.prefix. What it does not know yet is below 0.
+  # Debezium metrics name a connector by its topic.prefix. A value is negative until it is known.
   - pattern: 'debezium.postgres<type=connector-metrics, context=streaming, server=([\w.-]+).*><>MilliSecondsBehindSource:'
     name: debezium_behind_source_seconds
     valueFactor: 0.001

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Succeeds while the monitor serves. Whether what it watches answers is for alerts: a new monitor would not mend that.
+# Succeeds while the monitor is live. An unavailable database or cluster raises an alert instead, since a restart would not fix it.
 set -euo pipefail
 port=$(sed -n 's/^http\.port=//p' "$MONITOR_PROPERTIES" | tail -n 1)
 exec 3<>"/dev/tcp/127.0.0.1/${port:-8090}"

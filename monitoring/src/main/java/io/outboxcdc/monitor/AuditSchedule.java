@@ -36,7 +36,7 @@ final class AuditSchedule implements AutoCloseable {
         threads.forEach(Thread::start);
     }
 
-    /** Does not wait: an unfinished round stores no checkpoint, and is repeated after the next start. */
+    /** Interrupts the audits without waiting: an unfinished round stores no checkpoint, and is repeated after the next start. */
     @Override
     public void close() {
         threads.forEach(Thread::interrupt);

@@ -28,7 +28,10 @@ public record PostgresUrl(List<String> servers, String database, Map<String, Str
     private static final String FORM =
             "jdbc:postgresql://host:port/database?user=... or postgresql://user@host:port/database";
 
-    /** The driver takes credentials before the host for part of the host name, and quotes that in errors. */
+    /**
+     * Matches a URL with a password, including {@code user:password@host}. The driver mistakes that form for a host name, and
+     * quotes it in errors.
+     */
     private static final Pattern WITH_PASSWORD =
             Pattern.compile("(?i)password=|^jdbc:postgresql://[^?]*@|^postgres(ql)?://[^/:]*:[^?]*@");
 
@@ -125,7 +128,7 @@ public record PostgresUrl(List<String> servers, String database, Map<String, Str
         }
     }
 
-    /** After a wrong separator, a password becomes part of a name that errors and server logs quote. */
+    /** Rejects misplaced separators, which could make a password part of a name that errors and server logs quote. */
     static void checkSeparators(String address, String query) {
         List<String> others = Arrays.stream(query.split("&"))
                 .filter(parameter -> !parameter.matches("|(ssl)?password=.*"))

@@ -49,7 +49,10 @@ public final class TextFile {
         return text.replaceAll("(?m)^\uFEFF+", "");
     }
 
-    /** Without a mark, UTF-16 shows in the zero byte of the first character, which is ASCII in any configuration. */
+    /**
+     * Detects the encoding. Without a byte order mark, UTF-16 is recognized by the zero byte of the first character, which is
+     * ASCII in any configuration.
+     */
     private static Charset charset(byte[] bytes) {
         if (bytes.length < 2) {
             return StandardCharsets.UTF_8;

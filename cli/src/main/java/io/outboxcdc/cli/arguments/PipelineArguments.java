@@ -87,7 +87,7 @@ public final class PipelineArguments {
         }
     }
 
-    /** The name of the connector in Connect; empty if a file replaces it. */
+    /** The name of the connector in Connect; empty if the configuration is read from a file instead. */
     public Optional<String> connectorName() {
         return file == null ? Optional.of(Objects.requireNonNullElse(connector, DEFAULT_CONNECTOR)) : Optional.empty();
     }

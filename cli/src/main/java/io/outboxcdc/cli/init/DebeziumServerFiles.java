@@ -35,7 +35,7 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
             debezium.sink.nats-jetstream.sync.retries=2
             """;
 
-    /** {@code connector} is the pipeline's at-least-once configuration for Kafka Connect. */
+    /** Generates the files. {@code connector} is the pipeline's at-least-once configuration for Kafka Connect. */
     Map<String, String> render(ObjectNode connector) {
         BrokerTopology topology = new BrokerTopology(names);
         Map<String, String> files = new TreeMap<>(broker == Broker.NATS ? topology.nats() : topology.rabbitmq());
@@ -115,12 +115,12 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
     private String source(ObjectNode connector) {
         return connector
                 .deepCopy()
-                // The engine stores an offset only between batches.
+                // Keep batches small, because Debezium Server stores an offset only between them.
                 .put("max.batch.size", "2048")
                 .put("transforms.outbox.broker", broker.toString())
                 // Neither sink sends the key.
                 .put("transforms.outbox.table.fields.additional.placement", "aggregate_id:header:aggregateId")
-                // Quarkus would take a named group for a variable.
+                // Refer to the regex group by number. Quarkus would expand a named reference as a variable.
                 .put("transforms.outbox.route.topic.replacement", names.eventTopicPrefix() + "$1")
                 .properties()
                 .stream()

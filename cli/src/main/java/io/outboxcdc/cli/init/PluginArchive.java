@@ -16,7 +16,7 @@ record PluginArchive(Path folder, String fileName, String version, String sha512
 
     private static final int TAG_DIGITS = 12;
 
-    /** {@code home} is an unpacked release archive or a built checkout. */
+    /** Finds the archive in {@code home}, which is an unpacked release or a built checkout. */
     static PluginArchive in(Path home) throws IOException {
         String version = new OutboxConverter().version();
         String name = "smt-outbox-router-" + version + "-plugin.tar.gz";

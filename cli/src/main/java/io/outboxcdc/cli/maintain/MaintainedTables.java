@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /** Finds the outboxes to maintain when {@code --table} names none. */
 record MaintainedTables(Connection connection, PipelineArguments arguments, Consumer<String> warning) {
-    /** The connector's tables, without those that our scripts did not install, unless that leaves none. */
+    /** The connector's tables that our scripts installed, or all its tables if the scripts installed none. */
     List<TableId> of(Optional<Pipeline> connector) throws SQLException {
         List<TableId> routed = OutboxTables.of(connector).routed(connection);
         if (routed.isEmpty()) {

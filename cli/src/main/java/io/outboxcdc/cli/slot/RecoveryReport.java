@@ -61,7 +61,7 @@ record RecoveryReport(CommandOutput output) {
         }
     }
 
-    /** Returns the exit code. */
+    /** Prints the result of the verification that follows a recovery, and returns the exit code. */
     int verified(
             RecoveryTarget target, Optional<SlotReplay.Result> replay, VerifyResult result, VerifyReport findings) {
         boolean atLeastOnce = !target.scope().tables().pipeline().requiresExactlyOnce()

@@ -32,7 +32,7 @@ final class EventPrinter {
     private final boolean payloads;
     private final boolean history;
 
-    /** With {@code history}, records from before the start are expected, and get no latency. */
+    /** With {@code history}, records written before the command started are expected, and are printed without a latency. */
     EventPrinter(PrintWriter out, boolean json, boolean payloads, boolean history) {
         this.out = out;
         this.table = new LiveTable(out, LocalDate.now(zone));

@@ -10,8 +10,8 @@ import kafka.tools.StorageTool;
 public final class BrokerMain {
 
     /**
-     * Version 1 is safe with Debezium's own connector class too ({@code docs/concepts/design-choices.md#kafka-transactions}).
-     * The integration tests select Kafka's default, 2.
+     * Transaction version 1 is safe with Debezium's own connector class too
+     * ({@code docs/concepts/design-choices.md#kafka-transactions}). The integration tests select Kafka's default, 2.
      */
     private static final String TRANSACTIONS =
             "transaction.version=" + System.getenv().getOrDefault("LOCAL_BROKER_TRANSACTION_VERSION", "1");

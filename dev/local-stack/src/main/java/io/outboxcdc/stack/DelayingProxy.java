@@ -27,7 +27,7 @@ public final class DelayingProxy implements AutoCloseable {
     private static final int CHUNK_BYTES = 64 * 1024;
     private static final int CHUNKS_IN_TRANSIT = 1024;
 
-    /** A sender of many small messages would otherwise wake two threads for each. */
+    /** The pause between socket reads, which batches small messages. Each would otherwise wake two threads. */
     private static final long READ_INTERVAL_NANOS = 200_000;
 
     /** An empty chunk ends the stream. */
@@ -114,7 +114,7 @@ public final class DelayingProxy implements AutoCloseable {
                 previous = System.nanoTime();
             }
         } catch (IOException reset) {
-            // What is in transit still arrives.
+            // Treat a reset as the end of the stream. The queued chunks are still forwarded.
         }
         transit.put(new Chunk(new byte[0], 0));
     }

@@ -183,7 +183,7 @@ public final class Actions {
                 && slot.observation().headAfterOffset().isPresent();
     }
 
-    /** Whether the offset is from another history. A standby may merely lag. */
+    /** Whether the connector's offset is past the end of the primary's WAL. False on a standby, which may merely lag. */
     private static boolean isOfOtherWal(SlotStatus slot) {
         return slot.finding().state() == SlotState.OFFSET_AHEAD
                 && slot.observation()

@@ -31,7 +31,10 @@ final class PendingReplayQueue {
     private final Map<String, PendingReplay> unwritten = new HashMap<>();
     private final Map<String, Tries> tried = new HashMap<>();
 
-    /** Returns a replay in each sample until it is {@link #written}. */
+    /**
+     * The pending replay to record for this slot now, if any. Later samples return it again, with a backoff, until
+     * {@link #written} is called.
+     */
     Optional<PendingReplay> due(Instant now, Observation sample) {
         if (PendingReplay.isRecorded(sample)) {
             written(sample);

@@ -15,14 +15,14 @@ public final class AlertDispatcher implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AlertDispatcher.class);
 
-    /** Alerts that are unsent by then are sent after the next start. */
+    /** How long {@link #close} waits for pending alerts. The remaining ones are sent after the next start. */
     private static final long SHUTDOWN_TIMEOUT_SECONDS = 6;
 
     private final Delivery delivery;
     private final Runnable afterSend;
     private final ExecutorService thread;
 
-    /** {@code afterSend} runs on that thread after each accepted message. */
+    /** {@code afterSend} runs on the dispatcher's thread after each accepted message. */
     public AlertDispatcher(Delivery delivery, Runnable afterSend) {
         this.delivery = delivery;
         this.afterSend = afterSend;
@@ -45,7 +45,7 @@ public final class AlertDispatcher implements AutoCloseable {
         return delivery;
     }
 
-    /** Does not block. */
+    /** Queues a sample's alerts for sending, without blocking. */
     public void take(List<Alert> alerts) {
         delivery.take(alerts);
         thread.execute(this::round);

@@ -18,7 +18,10 @@ public final class AlertmanagerReceiver implements Receiver {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Longer than Alertmanager's group wait. It sends no notification for an alert that resolves within that wait. */
+    /**
+     * How long Alertmanager is told to keep firing an alert that resolved before it was first sent. This exceeds the group wait,
+     * because an alert that resolves within that wait causes no notification.
+     */
     private static final Duration TOLD_WITHIN = Duration.ofMinutes(2);
 
     private final HttpPost post;

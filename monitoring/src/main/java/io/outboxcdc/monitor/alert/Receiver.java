@@ -6,7 +6,7 @@ import java.util.List;
 /** A destination for alerts. */
 public interface Receiver {
 
-    /** Names it in the log and in the state file. */
+    /** The receiver's name in the log and in the state file. */
     String name();
 
     /** Whether firing alerts must be resent periodically, because the receiver expires them. */

@@ -18,7 +18,10 @@ final class Addresses {
         this.entries = entries;
     }
 
-    /** The settings of a cluster's Kafka; a misspelt address would look like an outage of Kafka. */
+    /**
+     * A Connect cluster's Kafka client settings. The broker addresses are validated, because a typo would look like a Kafka
+     * outage.
+     */
     Map<String, String> kafka(String cluster) {
         String prefix = Option.CLUSTER_KAFKA.key(cluster, "");
         Map<String, String> settings = entries.under(prefix);

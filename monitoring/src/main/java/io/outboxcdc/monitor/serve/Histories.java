@@ -46,7 +46,7 @@ public final class Histories {
         return new Histories(kept, Map.of());
     }
 
-    /** The line of a slot for the page; empty for one that has none. */
+    /** A slot's chart data for this range; empty if the slot has no history. */
     Optional<Line> line(String key, ChartRange range) {
         return Optional.ofNullable(kept.get(key))
                 .map(line -> new Line(thinned(line.retained(), range), thinned(line.unconfirmed(), range)));

@@ -20,7 +20,10 @@ final class MovedPages {
         return path.contains("#") ? Optional.empty() : Optional.ofNullable(MOVED.getProperty(path));
     }
 
-    /** Browsers do not send the fragment, so a renamed heading must carry its former anchors itself. */
+    /**
+     * Adds the former anchors to a page's renamed headings. A redirect cannot replace them, because browsers do not send the
+     * fragment.
+     */
     static String withFormerAnchors(String path, String html) {
         String prefix = path + "#";
         String result = html;

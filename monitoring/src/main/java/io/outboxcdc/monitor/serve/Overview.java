@@ -28,7 +28,10 @@ record Overview(View view) {
         return byReason;
     }
 
-    /** The first command to run. Alerts about one pipeline that share it have one cause, and the page groups them. */
+    /**
+     * The first command that an operator should run for this alert. The page groups a pipeline's alerts by this command, because
+     * alerts with the same command have the same cause.
+     */
     String command(Alert alert) {
         Optional<SlotStatus> slot = slotOf(alert);
         Optional<String> name =

@@ -42,7 +42,7 @@ public record Pages(Supplier<View> view, InstantSource clock, Instant started, D
         };
     }
 
-    /** Fails before the first sample, because an empty list would mean that there are no slots. */
+    /** The status as JSON. It responds with 503 before the first sample, because an empty list would mean that there are no slots. */
     private static Answer status(View now) {
         String json = StatusJson.status(now);
         return now.equals(View.NONE) ? Answer.unavailable(JSON, json) : Answer.ok(JSON, json);

@@ -50,8 +50,9 @@ final class CatalogSql {
             """;
 
     /**
-     * Several slots can share an outbox, each with a row filter, and a published schema overrides the filter. The relay
-     * publishes once {@code published_at} has no default; without its shard table the column belongs to the application.
+     * Reads each table's row filter, publisher, replica identity and grantees. The filter is omitted if other filtered
+     * publications share the table, or a published schema overrides it. The relay is the publisher if {@code published_at} has no
+     * default and the relay's shard table exists; without that table, the column belongs to the application.
      */
     static final String TABLES = """
             SELECT c.oid,

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One server's part in physical replication, and its slot of the pipeline. Any role may read it.
+ * One server's role in physical replication, and the pipeline's slot on that server. Reading this needs no privileges.
  *
- * @param started identifies a server that has several addresses
+ * @param started the server's start time, which identifies a server that has several addresses
  * @param synchronous whether commits wait for a standby by default
  * @param holdsBack whether failover slots wait for a standby
  * @param synchronizes whether it copies its primary's failover slots
  * @param patroni whether Patroni is connected
  * @param standbys the application names of the connected standbys
- * @param unprotected those for which it keeps no catalog rows, as a logical slot on the standby would require
- * @param slot empty also while a copy is temporary, since a promotion drops that
+ * @param unprotected the standbys for which this server does not retain the catalog rows that their logical slots would need
+ * @param slot empty if the slot is missing, or is still a temporary copy, which a promotion would drop
  */
 public record ClusterNode(
         int version,

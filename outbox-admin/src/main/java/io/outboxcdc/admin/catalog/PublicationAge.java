@@ -18,7 +18,10 @@ final class PublicationAge {
             SELECT FROM pg_attribute WHERE attrelid = to_regclass(?) AND attname = 'owes_events'
                 AND NOT EXISTS (SELECT FROM pg_locks WHERE relation = attrelid AND mode = 'AccessExclusiveLock')""";
 
-    /** The scripts create a slot only after its publication, and then register it. */
+    /**
+     * Whether the slot was registered after the publication last changed, with no replay pending. That shows the publication to
+     * be older, because the scripts create the publication, then the slot, and then register it.
+     */
     private static final String REGISTERED_LATER = """
             SELECT age(r.xmin) BETWEEN 0 AND age(p.xmin) AND NOT r.owes_events FROM %s r, pg_publication p WHERE r.slot_name = ? AND p.oid = ?""";
 

@@ -71,8 +71,8 @@ public record ShardReader(Connection connection) {
     }
 
     /**
-     * The slots that deliver the rows of these, whether or not they exist. A name without a suffix stands for all shards. Former slots count
-     * until they are drained.
+     * Expands slot names to the slots that deliver their rows, whether or not those exist. A name without a shard suffix stands
+     * for all shards. Slots from before a resharding are included until they are drained.
      */
     public List<String> slots(List<String> names) throws SQLException {
         Set<String> slots = new LinkedHashSet<>();

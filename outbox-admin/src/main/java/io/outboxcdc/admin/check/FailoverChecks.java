@@ -33,7 +33,7 @@ public final class FailoverChecks {
         this.out = new Findings(new ArrayList<>(), "slot " + name);
     }
 
-    /** The {@code nodes} are keyed by address, and may include the primary. */
+    /** Runs the failover checks for a slot. The {@code nodes} are keyed by address, and may include the primary. */
     public static List<Finding> run(
             String slot, ClusterNode primary, Map<String, ClusterNode> nodes, Optional<Patroni> patroni) {
         if (primary.inRecovery()) {

@@ -49,7 +49,7 @@ final class KafkaChecks {
      */
     private static void transactions(Pipeline pipeline, KafkaCluster kafka, Optional<Boolean> guarded, Findings out) {
         String atLeastOnce = "workers with exactly.once.source.support=disabled and the at-least-once configuration.";
-        // The guard avoids the race by flushing the producer before each commit.
+        // Version 2 has a race in the producer's commit. The delivery guard avoids it by flushing first.
         if (kafka.transactionVersion() >= 2 && !guarded.orElse(false)) {
             // An unknown guard state is normally no risk: there is none before the first offset, and a task that
             // requires the guard does not run without it.

@@ -143,7 +143,8 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
             String lower = carriesRows
                     ? " Or set OutboxRouter's max.record.bytes to at most " + (limit - FRAMING_BYTES) + "."
                     : "";
-            // OutboxConnector tells the router the limits of existing topics, which makes such an event a dead letter.
+            // OutboxConnector tells the router the limits of existing topics, so an oversized event becomes a dead
+            // letter.
             boolean handled = exists
                     && pipeline.isEventTopic(name)
                     && !pipeline.deadLetterTopics().isEmpty()

@@ -33,8 +33,8 @@ public final class ConnectClient {
     private final Duration timeout;
 
     /**
-     * The timeout applies to each request. While a worker starts or rebalances, requests are retried for 60% of it. Below ten seconds they are not:
-     * such a caller polls, and must not block.
+     * The timeout applies to each request. While a worker starts or rebalances, requests are retried for 60% of the timeout. A
+     * timeout below ten seconds disables those retries: such a caller polls, and must not block.
      */
     public ConnectClient(URI url, Optional<String> user, Optional<String> password, Duration timeout) {
         this.http = new ConnectHttp(url, user.map(name -> name + ":" + password.orElse("")));

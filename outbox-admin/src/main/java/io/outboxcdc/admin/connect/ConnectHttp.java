@@ -38,7 +38,7 @@ import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
 final class ConnectHttp {
     static final ObjectMapper JSON = new ObjectMapper();
 
-    /** A pooled connection fails once after a worker restart. */
+    /** Retries an I/O error, because a pooled connection fails once after a worker restart. */
     private static final RetryPolicy<HttpResponse<String>> STALE_CONNECTION =
             RetryPolicy.<HttpResponse<String>>builder()
                     .handle(IOException.class)

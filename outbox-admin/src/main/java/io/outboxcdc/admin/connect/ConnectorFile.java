@@ -54,7 +54,7 @@ public record ConnectorFile(Optional<String> name, Map<String, String> settings)
         return new Contents(connectors, strimzi);
     }
 
-    /** The content decides the format, because the file may be a pipe. */
+    /** Parses JSON, YAML or properties. The format is detected from the content, because a pipe has no file extension. */
     private static List<JsonNode> documents(String text) {
         String first = text.lines()
                 .map(String::strip)

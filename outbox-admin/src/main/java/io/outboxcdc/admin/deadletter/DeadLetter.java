@@ -49,7 +49,10 @@ public record DeadLetter(ConsumerRecord<?, ?> record) {
                 String.join("\n", source, table().orElse(""), id()).getBytes(UTF_8));
     }
 
-    /** The outbox that it came from, since pipelines can share a topic. A letter that names no table belongs to the first. */
+    /**
+     * Which of these outboxes the dead letter came from; empty if it is from another pipeline that shares the topic. A letter
+     * that names no table belongs to the first outbox.
+     */
     public Optional<TableId> outbox(List<TableId> outboxes) {
         Optional<String> named = table();
         return outboxes.stream()

@@ -25,7 +25,10 @@ public record KeptRows(Connection connection, TableId outbox) {
     private static final String MARK_CHECKED =
             "UPDATE %s SET checked_for = checked_for || ?::text, changed_at = now() WHERE changed_at < ?::timestamptz AND ? <> ALL (checked_for)";
 
-    /** Empty for an outbox without the table, and where the connector would route the table's rows as events. */
+    /**
+     * The outbox's kept-row table. Empty if it does not exist, this role may not delete from it, or the connector would route its
+     * rows as events.
+     */
     public static Optional<KeptRows> of(Connection connection, TableId outbox, Optional<Pipeline> connector)
             throws SQLException {
         TableId table = Sql.related(outbox, "kept_row");

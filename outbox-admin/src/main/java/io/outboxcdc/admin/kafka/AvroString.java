@@ -18,7 +18,7 @@ final class AvroString {
         return bytes.length == 0 || bytes[0] >= ' ' || (bytes[0] >= '\t' && bytes[0] <= '\r') ? 0 : start(bytes);
     }
 
-    /** The index of the text, which is 0 if the bytes are anything else. */
+    /** The index at which an Avro string's text starts; 0 if the bytes are not an Avro string. */
     static int start(byte[] bytes) {
         return Stream.concat(ID_BYTES.stream().filter(at -> at < bytes.length && bytes[0] == 0), Stream.of(0))
                 .filter(at -> at < bytes.length)

@@ -169,7 +169,7 @@ public final class TopicScanner implements AutoCloseable {
         }
     }
 
-    /** Returns what is left of the ranges. */
+    /** Polls once, passes the records to {@code batches}, and returns the unread parts of the ranges. */
     private List<Range> poll(List<Range> ranges, Batches<ConsumerRecord<byte[], byte[]>> batches) throws SQLException {
         ConsumerRecords<byte[], byte[]> polled = consumer.poll(Duration.ofMillis(100));
         List<Range> rest = new ArrayList<>();

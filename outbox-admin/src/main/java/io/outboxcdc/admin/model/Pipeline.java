@@ -125,7 +125,10 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
         return chain().deadLetterTopics();
     }
 
-    /** False for every topic where {@link Router#eventTopics()} is empty. */
+    /**
+     * Whether the pipeline is known to route events to this topic. A router that could write any topic matches none; see
+     * {@link Router#eventTopics()}.
+     */
     public boolean isEventTopic(String topic) {
         boolean routed = chain().renames()
                 ? Destination.matches(
@@ -257,7 +260,7 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
                 .allMatch(list -> !list.isEmpty() && list.stream().allMatch(LITERAL_TABLE.asMatchPredicate()));
     }
 
-    /** False when a config provider or a predicate may keep tables from the router that {@link #isOutbox} accepts. */
+    /** Whether {@link #isOutbox} is conclusive. It is not if a config provider or a predicate may exclude further tables. */
     public boolean hasResolvedFilters() {
         return settings.raw().keySet().stream()
                         .noneMatch(key -> key.endsWith("clude.list") && settings.isReference(key))

@@ -46,7 +46,7 @@ public record Shard(String base, int number, int count) {
         return isPartial() ? base + "_" + number + "_of_" + count : base;
     }
 
-    /** Has hyphens, because Kubernetes allows no underscore in a resource's name. */
+    /** The name of this shard's connector. It has hyphens, because Kubernetes allows no underscore in a resource's name. */
     public String connector(String pipeline) {
         return isPartial() ? pipeline + "-" + number + "-of-" + count : pipeline;
     }

@@ -16,7 +16,7 @@ public record TransformChain(Pipeline pipeline) {
     /** Stands for an aggregate type that no pattern singles out. */
     private static final String ANY_TYPE = "anyaggregatetype";
 
-    /** Empty when the router rejects the type, or its options cannot be evaluated. */
+    /** Where the events of an aggregate type go. Empty when the router rejects the type, or its options cannot be evaluated. */
     public Optional<Destination> events(Router router, String aggregateType) {
         return router.topicOf(aggregateType)
                 .filter(topic -> !topic.contains("*"))
@@ -78,7 +78,7 @@ public record TransformChain(Pipeline pipeline) {
                 .findFirst();
     }
 
-    /** Empty when a config provider supplies part of the name. */
+    /** Where heartbeats go; empty when a config provider supplies part of the topic's name. */
     public Optional<Destination> heartbeats() {
         ConnectorSettings settings = pipeline.settings();
         Optional<String> topic = settings.text("topic.heartbeat.name").isPresent()

@@ -122,7 +122,10 @@ public final class Audit {
         return "";
     }
 
-    /** The pending mark if it is still valid, closed if possible. */
+    /**
+     * The end of the next window to compare, after an attempt to {@linkplain Mark#tryToClose close} it. Empty if there is none,
+     * or the checkpoints or the server have changed.
+     */
     private Optional<Pending> due(Connection connection, List<Checkpoint> history) throws SQLException {
         if (pending.isEmpty()
                 || !pending.get().history().equals(history)

@@ -29,7 +29,10 @@ record AuditStore(Connection connection, TableId outbox, String pipeline) {
                 routed_xid = CASE WHEN coalesce(routing, given) = given THEN coalesce(routed_xid, pg_current_xact_id()::text::bigint) END
             FROM CAST(? AS uuid) AS given WHERE pipeline = ? RETURNING routed_xid""";
 
-    /** Of the checkpoints before a complete one, keeps the first of each minute, hour, day or year, depending on their age. */
+    /**
+     * Thins out the checkpoints before a given transaction. It keeps the first complete checkpoint of each minute, hour, day or
+     * year, depending on their age.
+     */
     private static final String THIN = """
             DELETE FROM %1$s WHERE pipeline = ? AND before_xid < ? AND before_xid NOT IN (
                 SELECT min(before_xid) FROM %1$s WHERE pipeline = ? AND complete GROUP BY date_trunc(CASE

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The end of the next window. Transactions with a higher id commit after the mark, so their records follow all that were read before it.
- * Unlike a time, the id depends neither on writers nor on clocks.
+ * The transaction id up to which the audit will next compare rows with Kafka. Transactions with a higher id commit after the
+ * mark, so their records follow all that were read before it. Unlike a time, the id depends neither on writers nor on clocks.
  *
  * @param server identifies one run of one server, since a failover reuses transaction ids and WAL positions
  * @param closedAt a WAL position after the commits of all earlier transactions; empty while one is open

@@ -80,7 +80,10 @@ record ReleasedEvents(AuditStore store, AuditScope scope, Window window) {
                 columns);
     }
 
-    /** Uses the primary key's index for UUIDs. */
+    /**
+     * The SQL condition that a row's id is an {@code event_id} of {@code entries}, a FROM clause. For UUIDs it uses the primary
+     * key's index.
+     */
     private static String hasId(MappedTable outbox, String entries) {
         return outbox.hasUuids()
                 ? outbox.sql(ColumnRole.ID)

@@ -18,9 +18,10 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Records that have the id of a window's row, but came from an earlier insertion: before a replay, of another row with that id, or as a
- * dead letter. A recovery applies the same rules, so it repairs these losses. Any other earlier record counts, since an UPDATE also
- * gives a row a new transaction id, and consumers take equal ids for one event.
+ * Finds records that have an audited row's id but do not prove its delivery: a record from before the row's replay, the record of
+ * another row with that id, or an earlier dead letter. A recovery applies the same rules, so it replays the rows that are then
+ * missing. Any other earlier record counts as delivery, since an UPDATE also gives a row a new transaction id, and consumers
+ * treat equal ids as one event.
  */
 final class SupersededRecords {
 
@@ -82,7 +83,7 @@ final class SupersededRecords {
      * Returns the batch without its superseded records.
      *
      * @param start the records of rows that were created in the window are at or after this offset
-     * @param first the same for all its rows, including backdated ones
+     * @param first the records of all the window's rows, including backdated ones, are at or after this offset
      */
     List<ConsumerRecord<byte[], byte[]>> removeFrom(List<ConsumerRecord<byte[], byte[]>> batch, long start, long first)
             throws SQLException {

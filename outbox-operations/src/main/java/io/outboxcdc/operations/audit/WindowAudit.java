@@ -27,7 +27,10 @@ import java.util.Set;
 record WindowAudit(
         AuditStore store, AuditScope scope, VerifyOptions options, TopicLog log, Window window, long routedSince) {
 
-    /** Stores nothing if Kafka has lost the window's start meanwhile, or another monitor was faster. */
+    /**
+     * Compares the window, and reads further back in Kafka if records are absent. Stores nothing if Kafka has meanwhile lost
+     * records of the previous checkpoint, or another monitor has stored a checkpoint first.
+     */
     void run() throws SQLException, InterruptedException {
         LogPositions starts = store.starts(window.start());
         List<Rows> rows = new ArrayList<>(new ReleasedEvents(store, scope, window).rows(routedSince));
@@ -46,7 +49,10 @@ record WindowAudit(
         }
     }
 
-    /** If records are absent and the search is not {@code exhaustive}, stores nothing and returns the time of the oldest row. */
+    /**
+     * Compares the rows with the records of {@code search}, and stores the result. If records are absent and the search is not
+     * {@code exhaustive}, stores nothing and returns the time of the oldest row.
+     */
     private Optional<Instant> attempt(List<Rows> rows, Search search, boolean exhaustive)
             throws SQLException, InterruptedException {
         AuditFindings findings = new AuditFindings(store, scope);
@@ -65,7 +71,7 @@ record WindowAudit(
             WindowComparison.Result result = comparison.run(store.connection(), rows, search, (range, batch) -> {
                 ConsumerRecord<?, ?> last = batch.get(batch.size() - 1);
                 read.put(range.partition(), LogPositions.Entry.after(last));
-                // One fetch sees one state of a partition, but the log may be truncated before the next.
+                // Only a partition's latest batch can show it intact, because the log may be truncated between fetches.
                 intact.remove(range.partition());
                 if (before.hasLastRecordIn(range, batch)) {
                     intact.add(range.partition());

@@ -207,7 +207,10 @@ public final class Checkpoints {
         return new Checkpoints(oldestFirst.stream().takeWhile(condition).toList());
     }
 
-    /** The offsets just after the last records that the audit read. A truncation beyond those would go unnoticed. */
+    /**
+     * The offsets just after the last records that the audit read. Reading must not start later, because a truncation after those
+     * records goes undetected, and new records reuse its offsets.
+     */
     static Map<TopicPartition, Long> starts(Stored checkpoint) {
         return offsets(checkpoint.starts(), entry -> entry.last() + 1);
     }

@@ -54,7 +54,10 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
         return JSON.valueToTree(this).toString();
     }
 
-    /** The ends of these ranges. A partition keeps its last record unless {@code read} has a later one. */
+    /**
+     * Returns positions at the end of each range. A partition's last-read record comes from {@code read}, or is unchanged if
+     * {@code read} has no entry for it.
+     */
     public LogPositions advance(List<Range> ranges, Map<TopicPartition, Entry> read) {
         Map<String, Map<Integer, Entry>> advanced = new TreeMap<>();
         for (Range range : ranges) {
@@ -71,8 +74,8 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
     }
 
     /**
-     * The offset after the last record that was read. Unlike {@link #next}, this is never past a truncation that {@link #holdIn}
-     * cannot see.
+     * The offset after the last record that was read. {@link #holdIn} does not detect a truncation after that record. Reading
+     * from {@link #next} could then skip new records that reuse the truncated offsets; reading from here cannot.
      */
     public long afterLastRecord(Range range) {
         return entry(range).last() + 1;

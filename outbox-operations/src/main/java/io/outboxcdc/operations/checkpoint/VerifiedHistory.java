@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The transactions of which the audit has found every event: those between two complete checkpoints with the same total of rows
- * without a record. A recovery compares the remaining stretches.
+ * The transactions whose events the audit has all found in Kafka: those between two complete checkpoints, if the running total of
+ * rows without a record did not change. A recovery compares only the other transactions.
  */
 public final class VerifiedHistory {
 

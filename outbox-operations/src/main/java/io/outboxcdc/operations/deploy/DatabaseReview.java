@@ -56,7 +56,10 @@ final class DatabaseReview {
         }
     }
 
-    /** @param connector reads the deployed connector and its offset; called after the slot has been read */
+    /**
+     * Checks the stored offset against the slot. {@code connector} reads the deployed connector and its offset, and is called
+     * after the slot has been read.
+     */
     List<Finding> offset(Supplier<Optional<Connector>> connector) {
         try (Connection connection = database.connect()) {
             SlotDatabase slots = slotDatabase(connection);

@@ -56,7 +56,10 @@ final class KnownSettings {
 
     private KnownSettings() {}
 
-    /** Every setting of another connector or transform counts as known. */
+    /**
+     * The valid setting names for this configuration. All settings of a connector or transform that is not bundled count as
+     * valid.
+     */
     static Set<String> of(Map<String, String> settings) {
         if (!CONNECTORS.contains(settings.getOrDefault("connector.class", "").trim())) {
             return settings.keySet();

@@ -22,7 +22,10 @@ final class OffsetReview {
 
     private OffsetReview() {}
 
-    /** The slot must have been read before the offset, and the end of the WAL after it. An unknown timeline is 0. */
+    /**
+     * The findings about the connector's stored offset. The slot must have been read before the offset, and the end of the WAL
+     * after it. An unknown timeline is 0.
+     */
     static List<Finding> problems(Pipeline pipeline, SlotContext context, int timeline) {
         String slot = pipeline.slot().orElse("");
         Optional<StoredOffset> stored = context.connector().flatMap(Connector::offset);
@@ -103,7 +106,10 @@ final class OffsetReview {
         return "delete the offset while the connector is stopped: DELETE /connectors/" + connector + "/offsets";
     }
 
-    /** Whether an idle slot is still at its registered position. A connector confirms what it stores, so a later offset is foreign. */
+    /**
+     * Whether an idle slot is still at its registered position. A connector confirms what it stores, so a later offset cannot
+     * have come from this slot.
+     */
     private static boolean isUnread(SlotContext context) {
         return context.slot().flatMap(ReplicationSlot::activePid).isEmpty()
                 && context.server().registered().isPresent()

@@ -49,7 +49,7 @@ public record Probe(
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(100);
 
-    /** Empty when the event arrived. */
+    /** Inserts an event of this aggregate type and waits for its record. Returns a finding unless the record arrives. */
     public Optional<Finding> send(String type) throws InterruptedException {
         try (Connection connection = database.connect()) {
             Optional<CatalogTable> table = new CatalogReader(connection)

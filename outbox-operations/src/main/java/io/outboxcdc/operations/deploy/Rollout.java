@@ -94,7 +94,7 @@ public record Rollout(
         return keepExisting && plan.existing().isPresent() && !plan.mayBeHalfDeployed();
     }
 
-    /** Shards are deployed one after the other, so a missing one is only a note. */
+    /** The plan's findings. A shard without a connector is only a note, because shards are deployed one after the other. */
     private static List<Finding> findings(Plan plan) {
         return plan.problems().stream()
                 .map(found -> found.code().equals(Checks.SHARD_WITHOUT_CONNECTOR) ? found.accepted() : found)

@@ -25,7 +25,7 @@ final class RowSecurityReview {
 
     private RowSecurityReview() {}
 
-    /** Without a connector's tables, it checks those of the polling relay. */
+    /** Checks the catalog's outboxes or, if it has none, those of the polling relay. */
     static List<Finding> findings(Connection connection, Catalog catalog) throws SQLException {
         List<TableId> outboxes = catalog.tables().isEmpty()
                 ? Sql.list(connection, RELAY_OUTBOXES, row -> new TableId(row.getString(1), row.getString(2)))
@@ -35,7 +35,8 @@ final class RowSecurityReview {
             find(connection, outbox, "relay|cdc")
                     .filter(RowSecurity::hidesRows)
                     .forEach(found -> findings.add(finding(found, found.policyFix() + ".")));
-            // Retention, the monitor and the commands turn row_security off, which rejects any policy.
+            // Retention, the monitor and the commands turn row_security off, so their queries fail if any policy
+            // applies.
             find(connection, outbox, "monitor")
                     .forEach(found -> findings.add(finding(found, "ALTER ROLE " + found.role() + " BYPASSRLS;")));
             find(connection, outbox, "owner")

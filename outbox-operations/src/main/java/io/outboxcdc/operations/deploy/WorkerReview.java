@@ -65,7 +65,10 @@ final class WorkerReview {
         return problems(settings, check, Set.of());
     }
 
-    /** @param deployed the settings that the connector already runs with; an unknown one among them does not block a change */
+    /**
+     * Reports invalid and unknown settings. {@code deployed} names those that the connector already runs with; an unknown one
+     * among them blocks a change only if it belongs to a transform.
+     */
     static List<Finding> problems(Map<String, String> settings, ConfigCheck check, Set<String> deployed) {
         List<Finding> problems = new ArrayList<>();
         check.problems()
@@ -116,7 +119,10 @@ final class WorkerReview {
                 .toList();
     }
 
-    /** The connector reports every connection failure as an error in the host name. */
+    /**
+     * The fix for a rejected setting. A failed login gets its own, because the connector attributes every connection failure to
+     * the host name.
+     */
     private static String remedy(String setting, String error) {
         return error.contains("authentication failed")
                 ? "Correct database.user or database.password, or what the worker puts in their place."
@@ -139,7 +145,7 @@ final class WorkerReview {
                 .filter(prefix -> check.knownKeys().stream()
                         .noneMatch(key -> key.startsWith(prefix) && !key.endsWith("plugin.version")))
                 .forEach(prefixes::add);
-        // Common next to converters that ignore it.
+        // Accept schemas.enable, which is often set even for converters that ignore it.
         prefixes.addAll(List.of("key.converter.schemas.enable", "value.converter.schemas.enable"));
         // The settings of a missing class are unknown.
         check.problems().keySet().stream()

@@ -33,7 +33,7 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
     /** The timeout is long, because a Connect cluster responds slowly during a rebalance. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Takes the request's settings for what is deployed, so an active slot is expected. */
+    /** Diagnoses a configuration file. It is assumed to be deployed, so an active slot is expected. */
     public static Diagnosis ofFile(DeploymentRequest target) throws InterruptedException {
         PostgresOnly.require(Pipeline.of(target.settings()));
         Optional<Finding> outage = kafkaOutage(target);
@@ -56,7 +56,7 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
         return new Diagnosis(pipeline, findings);
     }
 
-    /** One for each deployed connector that the target's name stands for. */
+    /** Diagnoses the requested connector, or each of its deployed shards. */
     public static List<Diagnosis> ofShards(
             ConnectTarget cluster,
             DeploymentRequest request,

@@ -65,7 +65,7 @@ public final class FailedMessages {
     private final String table;
     private final String condition;
 
-    /** Without a consumer or ids, selects those of all consumers or with any id. */
+    /** Selects messages by consumer and id. A null {@code consumer} matches every consumer, and empty {@code ids} match every id. */
     public FailedMessages(
             Connection connection,
             TableId inbox,
@@ -88,7 +88,7 @@ public final class FailedMessages {
         return Sql.list(connection, LIST.formatted(table, condition), row -> message(row, errors), limit);
     }
 
-    /** Fixes the messages that {@link #apply} changes, so that it skips those that fail meanwhile. */
+    /** Records and counts the messages that {@link #apply} will change, so that it skips those that fail meanwhile. */
     public Counts plan() throws SQLException {
         Sql.execute(
                 connection,

@@ -21,8 +21,8 @@ record HeldLetters(LetterSource source, HoldTables holds) {
                   AND plan.aggregate_id IN (plan.original_key, waiting.aggregate_id) AND waiting.aggregate_type IN ('', plan.aggregate_type))""";
 
     /**
-     * Records the operator's decision for the publisher. If a connector uses {@code hold}, it is recorded even without a stored
-     * hold, because a restarting task may be about to store that again.
+     * Records the operator's decision for the publisher. If a connector uses {@code hold}, the decision is recorded even without
+     * a stored hold, because a restarting task may be about to recreate the hold.
      */
     private static final String DECIDE = """
             INSERT INTO %s (event_id, source_lsn, new_event_id)

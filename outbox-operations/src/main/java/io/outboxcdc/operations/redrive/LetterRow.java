@@ -43,7 +43,10 @@ public record LetterRow(MappedTable table, ObjectNode values) {
         return values.path(table.column(role).name()).asText("");
     }
 
-    /** A JSON object with each column in PostgreSQL's input syntax; empty if one that is not corrected cannot be restored. */
+    /**
+     * The row as a JSON object of values in PostgreSQL's input syntax, without generated columns and those in {@code corrected}.
+     * Empty if the dead letter omitted a required value, or a value cannot be converted.
+     */
     Optional<String> restored(Set<String> corrected, ConnectorSettings connector) {
         ObjectNode row = JSON.createObjectNode();
         for (Column column : table.columns().values()) {

@@ -71,7 +71,10 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
                 ) AS staying GROUP BY 1, 2) AS first
             WHERE outcome = 'REDRIVE' AND (plan.aggregate_type, plan.aggregate_id) = (first.aggregate_type, first.aggregate_id) AND plan.origin > first.origin""";
 
-    /** The letter's copy of the row is needed to rebuild the row, or to recognize one that has no id. */
+    /**
+     * The dead letter's copy of the row as JSON, for rebuilding the row or recognizing a row without an id. Empty text if it is
+     * not needed or cannot be restored.
+     */
     String body(DeadLetter letter, LetterRow row) {
         boolean needed = options.rebuild() || letter.id().isEmpty();
         Set<String> ignored = new HashSet<>(options.corrections().columns());
@@ -129,7 +132,7 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
         return start;
     }
 
-    /** Returns the number of events that meet the condition. */
+    /** Adds the fact to the planned events that meet an SQL condition, and returns their number. */
     long mark(Fact fact, String condition) throws SQLException {
         return source.execute("UPDATE plan SET facts = facts || ?::text WHERE " + condition, fact.name());
     }

@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 
 /** Finds out what becomes of reinserted rows in Kafka. If Kafka cannot be read, the operation continues with a warning. Not thread-safe. */
 public final class Arrivals implements AutoCloseable {
-    /** The reinserted events that were seen in their topics, that became new dead letters, and that wait after one. */
+    /** How many reinserted events reached their topics, became new dead letters, or are held after a dead letter. */
     public record Counts(long delivered, long deadLettered, long held) {}
 
     private static final long POLL_MILLIS = 200;
@@ -143,7 +143,7 @@ public final class Arrivals implements AutoCloseable {
         }
     }
 
-    /** Returns whether the letters could be read. */
+    /** Passes the outboxes' unresolved dead letters to {@code batches}. Returns false if Kafka could not be read. */
     boolean unresolvedLetters(List<TableId> outboxes, TopicScanner.Batches<DeadLetterReader.Entry> batches)
             throws SQLException {
         return read(kafka -> {
@@ -189,7 +189,7 @@ public final class Arrivals implements AutoCloseable {
                 .toList();
     }
 
-    /** Where the routing is not understood, {@code --topics} decides. */
+    /** Whether reinserted events can arrive in this topic. If their exact topics are unknown, {@code --topics} decides. */
     private boolean isEventTopic(String topic) {
         if (routes.stream().anyMatch(topics::contains) && routes.stream().noneMatch(route -> route.contains("*"))) {
             return routes.contains(topic);

@@ -40,8 +40,9 @@ public final class ReplayQueue {
             WHERE event.relid = replay_queue.from_relid AND event.place = replay_queue.place AND event.id IS NOT DISTINCT FROM replay_queue.id""";
 
     /**
-     * Replayed rows share one commit, so {@code created_at} must give their order next time: no row keeps a time before that of an
-     * earlier event of its aggregate. Future times are not propagated, because retention would keep every row that has one.
+     * Raises each row's {@code created_at} to that of the earlier events of its aggregate. Replayed rows share one commit, so a
+     * later replay orders them by this column. Future times are not propagated, because retention would keep every row that has
+     * one.
      */
     private static final String KEEP_TIMES_IN_ORDER = """
             UPDATE replay_queue SET created_at = earlier.latest
@@ -65,8 +66,9 @@ public final class ReplayQueue {
             "DELETE FROM %s AS event USING replay_queue WHERE event.tableoid = replay_queue.from_relid AND event.ctid = replay_queue.place";
 
     /**
-     * A deletion overwrites a row's command number even if it is rolled back, so one statement per row preserves the order among
-     * equal times. Rows of partitions are left to {@link #DELETE}, because each statement would visit every partition.
+     * Deletes the queued rows in order, with one statement each. Even a rolled-back deletion overwrites a row's command number
+     * ({@code cmin}), which orders rows with equal times. Rows of partitions are left to {@link #DELETE}, because each statement
+     * would visit every partition.
      */
     private static final String DELETE_IN_ORDER = """
             <<replay>> DECLARE
@@ -112,7 +114,7 @@ public final class ReplayQueue {
         select(condition, table -> "NULL");
     }
 
-    /** Also sets the column {@code refusal} to an expression. */
+    /** Like {@link #select(Function)}, with an SQL expression for the column {@code refusal}: the reason to skip a row, or NULL. */
     void select(Function<RowOrder, String> condition, Function<MappedTable, String> refusal) throws SQLException {
 
         boolean idsMayClash =
@@ -167,7 +169,7 @@ public final class ReplayQueue {
         }
     }
 
-    /** A query for the ids of all rows, queued or not, that have an id of another query. */
+    /** A query for those ids of {@code query} that have an outbox row, queued or not. */
     public String idsAmong(String query) {
         return ids(outbox -> outbox.idAmong(query));
     }

@@ -53,7 +53,7 @@ public record RowOrder(
                 : NO_REGISTRATIONS;
     }
 
-    /** The order as far as the row itself tells it. */
+    /** SQL for the columns of {@link #VALUES}, computed from the row alone, without {@link RowOrigins}. */
     String values() {
         // The commit of a replayed row is that of its replay.
         String first = "CASE WHEN (%s AND NOT %s OR %s > 0 AND %s IS NOT NULL) IS NOT TRUE THEN %s END"
@@ -82,7 +82,10 @@ public record RowOrder(
                         table.idText(), table.text(ColumnRole.KEY), table.time().orElse("NULL::timestamptz"), xact);
     }
 
-    /** Selects the rows that may have been written, committed or reinserted since then, which includes rows without a time. */
+    /**
+     * Selects the rows that may have been written, committed or reinserted since {@code time}, which includes rows without a
+     * time.
+     */
     public String since(Instant time) {
         boolean unknownZone = table.timeColumn()
                 .filter(column -> !MappedTable.hasTimeZone(column))

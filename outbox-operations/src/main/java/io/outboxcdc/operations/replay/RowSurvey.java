@@ -74,7 +74,7 @@ public final class RowSurvey {
         addSharedIds(outbox -> "true");
     }
 
-    /** Scans for the rows that have committed since, by transaction id, because writers can set any creation time. */
+    /** Adds the rows committed since the first scan. They are found by transaction id, because writers can set any creation time. */
     public void addNewRows() throws SQLException {
         String fromNewRows = " FROM " + TABLE + " WHERE " + Transactions.since("xact", oldestOpen);
         replace("DELETE" + fromNewRows, source -> Transactions.since("event.xmin", oldestOpen));

@@ -21,7 +21,10 @@ public record SideEffects(List<String> hooks, List<String> referencedTables) {
     private static final String TABLES =
             "WITH part AS (SELECT ?::regclass AS relid UNION SELECT relid FROM pg_partition_tree(?::regclass)) ";
 
-    /** In {@code tgtype}, 4 is INSERT and 8 is DELETE; in {@code ev_type}, 3 and 4. */
+    /**
+     * Lists the triggers and rules that fire on INSERT or DELETE, and the unvalidated foreign keys. Those operations are bits 4
+     * and 8 of {@code tgtype}, and values 3 and 4 of {@code ev_type}.
+     */
     private static final String HOOKS = TABLES + """
             SELECT format('trigger %I', tgname) FROM pg_trigger JOIN part ON relid = tgrelid
                 WHERE NOT tgisinternal AND tgenabled IN ('O', 'A') AND tgtype & 12 <> 0

@@ -36,7 +36,7 @@ public record SchemaPlan(
     }
 
     /**
-     * Changes nothing.
+     * Plans the installation or upgrade of the outbox and the inbox, and changes nothing.
      *
      * @param only if empty, both parts, except in a consumer's database or where another table has the inbox's name
      */
@@ -87,7 +87,7 @@ public record SchemaPlan(
         return settings;
     }
 
-    /** Older functions could delete rows that a newer release protects. */
+    /** Fails if the installed schema is newer than this release, whose functions could delete rows that the newer one protects. */
     public void requireNoDowngrade() {
         if (state() == Installation.State.NEWER) {
             throw new OperationException((outbox.state() == state() ? outbox : inbox) + ", which is newer than "

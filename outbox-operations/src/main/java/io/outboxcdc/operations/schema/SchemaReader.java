@@ -30,7 +30,7 @@ public final class SchemaReader {
         this.connection = connection;
     }
 
-    /** Takes no lock on the outbox. */
+    /** Reads an outbox's installed version, without locking the outbox. */
     public Installation outbox(TableName table) throws SQLException {
         Optional<String> adopt = source(table.related("adopt"));
         // Trust the version records only if this marker is present. Reapplying an earlier release's scripts leaves the

@@ -20,7 +20,7 @@ public final class SchemaUpgrade {
     /** Shared with the Spring Boot starter's installer. */
     private static final AdvisoryLock LOCK = new AdvisoryLock("outbox installation");
 
-    /** A lock timeout, which includes running maintenance, and a deadlock. */
+    /** The SQLSTATEs to retry: an unavailable lock, as during maintenance, and a deadlock. */
     private static final Set<String> RETRIABLE = Set.of("55P03", "40P01");
 
     private static final Backoff BACKOFF = new Backoff(200, 3_000);

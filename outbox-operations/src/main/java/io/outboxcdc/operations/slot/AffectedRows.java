@@ -61,8 +61,9 @@ final class AffectedRows {
     }
 
     /**
-     * Lists the affected rows, and returns the checkpoints that precede all absent rows. Later checkpoints are unsafe: a row from
-     * before one may have a record that was not read, as after an UPDATE, or later verified events that must be replayed with it.
+     * Lists the affected rows, and returns the checkpoints that precede all absent rows. Later checkpoints are unsafe: a row that
+     * precedes a checkpoint may have a record that was not read, as after an UPDATE, or later verified events that must be
+     * replayed with it.
      */
     Checkpoints find(Checkpoints used) throws SQLException {
         String recent = used.isEmpty() ? "true" : used.precede("xact");

@@ -135,7 +135,7 @@ public final class Incident {
         return scanned || !checkpoints().isEmpty();
     }
 
-    /** What is left to verify; empty if no event was found that could be left out. */
+    /** Limits the final verification to the affected rows; empty if that would exclude no row. */
     Optional<Focus> rest() throws SQLException, InterruptedException {
         if (!scanned) {
             compare();
@@ -150,7 +150,10 @@ public final class Incident {
                 : Optional.empty();
     }
 
-    /** Returns false after falling back to an earlier checkpoint. Kafka can lose records at any time, so each call asks it again. */
+    /**
+     * Lists the affected rows. Returns false if the scan must be repeated from an earlier checkpoint. Each call validates the
+     * checkpoints again, because Kafka can lose records at any time.
+     */
     private boolean findAffectedRows() throws SQLException, InterruptedException {
         kafka.progress().say("comparing");
         VerifiedHistory usable = validate(affected.find(checkpoints()));

@@ -35,8 +35,8 @@ record MissingEvents(
         Optional<Incident> incident,
         Pipeline pipeline) {
     /**
-     * Also selects the rows from a given transaction on. A transaction id that seems to be in the future is two billion
-     * transactions old.
+     * Also selects the rows from a given transaction on. A transaction id that seems to be in the future has wrapped around, and
+     * is excluded as very old.
      */
     private static final String OR_OPEN_SINCE =
             " OR age(event.xmin) >= 0 AND pg_current_xact_id()::text::bigint - age(event.xmin) >= ";

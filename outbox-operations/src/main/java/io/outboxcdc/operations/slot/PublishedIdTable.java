@@ -142,7 +142,10 @@ final class PublishedIdTable {
         Sql.execute(connection, "ANALYZE pg_temp.arrived");
     }
 
-    /** A row that a filter drops is not a gap. It stays queued, so that the filter itself decides and nothing can be lost. */
+    /**
+     * Records the queued rows that a header filter drops, so that their absence from Kafka is not a gap. They are still replayed,
+     * so that the filter itself decides and nothing can be lost.
+     */
     static void accountForFilters(Connection connection, ReplayQueue queue, HeaderFilters filters) throws SQLException {
         Sql.execute(
                 connection,

@@ -77,7 +77,10 @@ public final class RecoveryPlanner {
         return plan(true, true);
     }
 
-    /** Leaves out the rows whose events the plan or the audit has found. */
+    /**
+     * Compares the outbox with Kafka after a recovery. If it saves work, this skips the rows whose events the plan or the audit
+     * has found.
+     */
     public VerifyResult verify(FindingSink findings) throws SQLException, InterruptedException {
         return verify(findings, incident().savesWork());
     }

@@ -34,7 +34,10 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
             WHERE name <> '' AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = name AND active)
                 AND NOT EXISTS (SELECT FROM pg_replication_slots s WHERE slot_name = ? AND to_jsonb(s) ->> 'failover' = 'false')""";
 
-    /** Reading or advancing a failover slot waits for these standbys indefinitely. */
+    /**
+     * One problem for each inactive slot in {@code synchronized_standby_slots}. Reading or advancing a failover slot would wait
+     * for it indefinitely.
+     */
     static List<String> unavailableStandbys(Connection connection, String slot) throws SQLException {
         return Sql.texts(connection, UNAVAILABLE_STANDBYS, slot).stream()
                 .map(standby -> "synchronized_standby_slots names " + standby

@@ -80,7 +80,10 @@ final class SlotContents implements SlotStream.Listener {
         return position;
     }
 
-    /** Selects the table's rows with these ids through its index, except those that were replayed by this transaction. */
+    /**
+     * The SQL condition for the table's rows that the slot holds, except those replayed by this transaction. It uses the id
+     * index.
+     */
     String condition(MappedTable table) {
         return "event.%s = ANY (ARRAY(SELECT raw::%s FROM held WHERE target = %s)) AND event.xmin <> pg_current_xact_id()::xid"
                 .formatted(table.sql(ColumnRole.ID), idTypes.get(table.id()), tables.indexOf(table));

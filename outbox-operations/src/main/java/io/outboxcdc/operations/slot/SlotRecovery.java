@@ -39,7 +39,7 @@ public final class SlotRecovery {
         this.progress = progress;
     }
 
-    /** Ends by resuming the connector. Returns the replay, if there was one. */
+    /** Applies the plan and resumes the connector. Returns the replay, if there was one. */
     public Optional<SlotReplay.Result> apply(RecoveryPlan plan) throws SQLException, InterruptedException {
         SlotChange.refuse(slot, plan.refusals());
         Optional<SlotReplay.Result> result = Optional.empty();

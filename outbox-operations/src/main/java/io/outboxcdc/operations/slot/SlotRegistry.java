@@ -31,7 +31,10 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
     private static final String MAY_NOTE_ADVANCE =
             "SELECT has_column_privilege(attrelid, attnum, 'UPDATE') FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'unread_lsn'";
 
-    /** For SQL that is not upgraded yet: the value that {@code 20_outbox.sql} would store. */
+    /**
+     * Reads when the slot was first registered. If the schema lacks {@code first_registered_at}, it derives the value that
+     * {@code 20_outbox.sql} would store.
+     */
     private static final String FIRST_REGISTERED = """
             SELECT first FROM %s AS r, coalesce((to_jsonb(r) ->> 'first_registered_at')::timestamptz,
                 CASE WHEN %s THEN '-infinity' ELSE registered_at END) AS first

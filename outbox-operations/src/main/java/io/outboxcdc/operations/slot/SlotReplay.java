@@ -191,7 +191,8 @@ public final class SlotReplay {
         Result result;
         try (Connection control = RecoverySession.open(address, CONTROL_TIMEOUT);
                 SlotStream stream = SlotStream.open(address, control, slot, publication)) {
-            // A large backlog takes any time, and the watchdog notices a server that hangs.
+            // Disable the timeout, because a large backlog can take arbitrarily long. The watchdog of WritePause
+            // detects a hung server.
             RecoverySession.setTimeout(connection, Duration.ZERO);
             connection.setAutoCommit(false);
             result = replay(since, control, stream, progress);

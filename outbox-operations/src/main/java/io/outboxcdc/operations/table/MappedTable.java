@@ -134,7 +134,7 @@ public record MappedTable(TableId id, String name, Router router, Map<String, Co
                 .findFirst();
     }
 
-    /** That column as {@code timestamptz}. A time without a zone is UTC, as it is for Debezium. */
+    /** SQL for {@link #timeColumn} as {@code timestamptz}. A time without a zone is UTC, as it is for Debezium. */
     public Optional<String> time() {
         return timeColumn()
                 .map(column -> hasTimeZone(column)

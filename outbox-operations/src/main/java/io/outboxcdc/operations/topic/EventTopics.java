@@ -93,7 +93,7 @@ public record EventTopics(Pattern events, Set<String> deadLetters, Origin origin
                 .collect(Collectors.joining(" and "));
     }
 
-    /** Patterns appear in messages, where quoted sections are hard to read. */
+    /** The pattern without its {@code \Q...\E} quoting, which is hard to read in messages. */
     private static String readable(Pattern pattern) {
         return Pattern.compile("\\\\Q(.*?)\\\\E")
                 .matcher(pattern.pattern())

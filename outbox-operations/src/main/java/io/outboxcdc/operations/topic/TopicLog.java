@@ -50,7 +50,7 @@ public interface TopicLog extends AutoCloseable {
     /** The time of each partition's oldest record. Omits empty partitions. */
     Map<TopicPartition, Instant> oldest(Set<TopicPartition> partitions);
 
-    /** Each batch is from one partition. */
+    /** Passes the records of the ranges to {@code batches}. Each batch is from one partition. */
     void read(List<Range> ranges, TopicScanner.Batches<ConsumerRecord<byte[], byte[]>> batches) throws SQLException;
 
     @Override

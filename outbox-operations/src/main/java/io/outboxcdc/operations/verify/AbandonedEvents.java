@@ -76,7 +76,7 @@ final class AbandonedEvents implements FindingSink {
                 .toList();
     }
 
-    /** Empty unless the connector reports a divergence. */
+    /** The report's note on events that the database lost; empty unless the connector has recorded a failover or restore. */
     Optional<String> note(boolean wholeTable) {
         if (divergedAt.getCount() == 0) {
             return Optional.empty();

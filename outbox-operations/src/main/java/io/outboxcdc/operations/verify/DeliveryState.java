@@ -23,9 +23,9 @@ public enum DeliveryState {
     MISSING,
     /** The server is a standby that lacks a slot. */
     ELSEWHERE,
-    /** The relay has marked all of them. */
+    /** The relay has marked all compared rows as published. */
     RELAYED,
-    /** The relay has not marked all of them yet. */
+    /** The relay has not marked all compared rows as published yet. */
     RELAYING;
 
     private static final long POLL_MILLIS = 200;

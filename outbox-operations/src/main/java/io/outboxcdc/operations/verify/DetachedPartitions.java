@@ -28,8 +28,8 @@ final class DetachedPartitions {
             FROM pg_class, to_regclass(?) AS partitions, to_regclass(?) AS slots WHERE oid = to_regclass(?)""";
 
     /**
-     * Selects the detached partitions that wait for a slot. Rows leave the outbox when detaching begins, before the seal. Only
-     * the first reason to keep a partition is recorded, so slots are checked too.
+     * Selects the detached partitions that wait for a slot. Rows leave the outbox when detaching begins, before {@code sealed_at}
+     * is set. Only the first reason to keep a partition is recorded, so slots are checked too.
      */
     private static final String WAITING = """
             SELECT partition_name FROM %s

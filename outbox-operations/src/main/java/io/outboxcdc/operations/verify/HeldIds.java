@@ -28,7 +28,10 @@ final class HeldIds {
     private long seemingRemoved;
     private long matched;
 
-    /** To be called after the slot has confirmed the rows and before the topics are read, so that each event is in one of the two. */
+    /**
+     * Reads the ids of the held events. Call it after the slot has confirmed the rows and before the topics are read, so that an
+     * event released meanwhile is found either here or in Kafka.
+     */
     void read(Connection connection, List<MappedTable> tables, VerifyOptions options) throws SQLException {
         HoldTables holds = HoldTables.of(
                 connection,

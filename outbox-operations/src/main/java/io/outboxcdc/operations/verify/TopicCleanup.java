@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public record TopicCleanup(Compaction compaction, Optional<Instant> unreadableUntil) {
     public static final TopicCleanup NONE = new TopicCleanup(Compaction.OFF, Optional.empty());
 
-    /** Unknown without the DESCRIBE_CONFIGS ACL. */
+    /** Whether a topic is compacted, which is unknown without the DESCRIBE_CONFIGS ACL. */
     public enum Compaction {
         OFF,
         UNKNOWN,

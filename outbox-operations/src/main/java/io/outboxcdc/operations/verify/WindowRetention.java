@@ -30,7 +30,7 @@ final class WindowRetention {
     private final Retention ofLetters;
     private final Map<String, TopicRetention> byDoubt = new HashMap<>();
 
-    /** {@code trimmed} are the partitions that have deleted records of that part. */
+    /** {@code trimmed} are the partitions in which Kafka has deleted records that the comparison would have read. */
     WindowRetention(Pipeline pipeline, TopicLog log, List<Range> ranges, Set<TopicPartition> trimmed)
             throws InterruptedException {
         this.pipeline = pipeline;

@@ -101,7 +101,10 @@ record BenchDatabase(PostgresAddress address) {
         return "shard_" + shards + "_" + shard;
     }
 
-    /** As {@code 50_grants.sql} does. A connector writes receipts only for a registered slot. */
+    /**
+     * Adds the slot to {@code outbox_slot}, as {@code 50_grants.sql} does. A connector records its deliveries only for a slot
+     * that is listed there.
+     */
     void register(String slot, String publication) throws SQLException {
         execute("""
                 INSERT INTO outbox_slot (slot_name, publication_name, registered_lsn)
@@ -122,7 +125,7 @@ record BenchDatabase(PostgresAddress address) {
                 .average();
     }
 
-    /** Waits until the slot's reader has left. */
+    /** Waits until the slot is inactive, then drops and unregisters it. */
     void dropSlot(String slot) throws SQLException {
         execute("SET statement_timeout = '2min'", """
                 DO $$ BEGIN

@@ -27,7 +27,7 @@ final class ClusterCost implements AutoCloseable {
         startNanos = System.nanoTime();
     }
 
-    /** Call it once, when this many events have arrived. */
+    /** The brokers' load since this object was created. Call it once, after the given number of events has arrived. */
     Map<Figure, Double> after(int events) {
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         Duration cpu = cluster.cpu().minus(cpuAtStart);

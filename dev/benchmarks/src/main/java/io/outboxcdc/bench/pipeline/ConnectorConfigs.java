@@ -14,7 +14,7 @@ final class ConnectorConfigs {
     /** Has every column, like a publication that Debezium creates. */
     static final String STOCK_PUBLICATION = "stock";
 
-    /** The limit that makes a dead letter in {@link Scenario#HELD}. */
+    /** The record size above which an event becomes a dead letter in {@link Scenario#HELD}. */
     static final int HELD_RECORD_BYTES = 20_000;
 
     private static final String STRINGS = "org.apache.kafka.connect.storage.StringConverter";
@@ -84,7 +84,7 @@ final class ConnectorConfigs {
         shipped.properties().stream()
                 .filter(setting -> TUNING.matcher(setting.getKey()).matches())
                 .forEach(setting -> tuned.set(setting.getKey(), setting.getValue()));
-        // The largest batches of which the buffer holds two for each partition.
+        // The largest batch size at which the producer's buffer still fits two batches per partition.
         int batchBytes =
                 Math.min(TUNED_MAX_BATCH_BYTES, Integer.highestOneBit(TUNED_BUFFER_BYTES / 2 / shape.partitions()));
         return tuned.put("producer.override.buffer.memory", Integer.toString(TUNED_BUFFER_BYTES))

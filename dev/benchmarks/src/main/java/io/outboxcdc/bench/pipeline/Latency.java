@@ -21,7 +21,7 @@ final class Latency {
 
     private Latency() {}
 
-    /** Adds the cost to {@code cluster}, if there is one. */
+    /** Measures the latency and, if {@code cluster} is given, the load on its brokers. */
     static Map<Figure, Double> measure(
             Trial trial, Scenario scenario, int seconds, ExecutorService threads, Optional<BenchCluster> cluster)
             throws SQLException, InterruptedException, ExecutionException {
@@ -69,7 +69,10 @@ final class Latency {
                 events * 1e9 / elapsed);
     }
 
-    /** Returns the nanoseconds from {@code start} to its last commit. */
+    /**
+     * Writes one writer's share of the events, and stores their commit times in {@code committed}. Returns the nanoseconds from
+     * {@code start} to the last commit.
+     */
     private static long write(
             BenchDatabase database, Scenario scenario, List<String> payloads, int writer, long start, long[] committed)
             throws SQLException {

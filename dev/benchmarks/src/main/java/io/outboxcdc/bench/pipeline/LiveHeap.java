@@ -25,7 +25,7 @@ final class LiveHeap {
 
     private LiveHeap() {}
 
-    /** In MiB. */
+    /** The live heap of the trial's JVM, in MiB. */
     static double now(Trial trial) throws IOException, InterruptedException {
         try {
             return sample(trial.jvm().orElseThrow(), new CountDownLatch(0)) / MIB;

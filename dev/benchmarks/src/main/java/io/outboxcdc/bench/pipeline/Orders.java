@@ -12,7 +12,7 @@ final class Orders {
 
     private Orders() {}
 
-    /** Each has exactly this length, also after a round trip through jsonb. */
+    /** Generates payloads of exactly this size, which a round trip through jsonb does not change. */
     static List<String> ofSize(int bytes) {
         Random random = new Random(bytes);
         return Stream.generate(() -> order(random, bytes)).limit(COUNT).toList();

@@ -146,7 +146,10 @@ public final class PipelineBenchmark {
         }
     }
 
-    /** Contenders on the worker share most of their code, so only the first round has them all. */
+    /**
+     * Runs trials whose results are discarded. Only the first round includes every contender on the worker, because they share
+     * most of their code.
+     */
     private void warmUp(Scenario scenario, int rounds)
             throws SQLException, InterruptedException, ExecutionException, IOException {
         for (int round = 0; round < rounds; round++) {

@@ -34,7 +34,10 @@ public enum Scenario {
     AT_LEAST_ONCE_DRAIN("at-least-once-drain", Kind.DRAIN, 240, 10),
     AT_LEAST_ONCE_300P("at-least-once-300p", Kind.DRAIN, Shape.P300),
     AT_LEAST_ONCE_LATENCY("at-least-once-latency", Kind.LATENCY, 240, 1),
-    /** The rest runs on a second stack. Large shapes come late, because idle partitions slow replication down. */
+    /**
+     * This and the following scenarios run on a second stack. Those with many partitions come last, because idle partitions slow
+     * replication down.
+     */
     CLUSTER_2MS_3P("cluster-2ms-3p", Kind.DRAIN, Shape.P3.onCluster(2)),
     CLUSTER_20MS_3P("cluster-20ms-3p", Kind.DRAIN, Shape.P3.onCluster(20)),
     CLUSTER_2MS_LATENCY("cluster-2ms-latency", Kind.LATENCY, Shape.P30.onCluster(2)),

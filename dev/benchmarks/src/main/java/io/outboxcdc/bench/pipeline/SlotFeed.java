@@ -44,7 +44,8 @@ final class SlotFeed implements Feed {
 
     @Override
     public int poll(IntConsumer aggregateIds) throws SQLException {
-        // A reader that keeps up is woken for every message, which slows the server more than a connector does.
+        // Pause regularly. A reader that keeps up is woken for every message, which slows the server more than a
+        // connector does.
         if (draining && System.nanoTime() - resumedNanos > READ_NANOS) {
             LockSupport.parkNanos(4 * READ_NANOS);
             resumedNanos = System.nanoTime();

@@ -143,14 +143,17 @@ final class Testbed {
         });
     }
 
-    /** Returns a new name, which has no stored offset. */
+    /** Copies the template slot and returns the copy's name. The name is new, so Connect has no offset stored under it. */
     private String copySlot() throws SQLException {
         String name = "trial_" + ++slots;
         database.execute("SELECT pg_copy_logical_replication_slot('" + TEMPLATE_SLOT + "', '" + name + "')");
         return name;
     }
 
-    /** The relay keeps running, to stay warm. Its backlog is one transaction, so that it appears at once. */
+    /**
+     * Starts a trial of the relay, which keeps running between trials to stay warm. The backlog is written in one transaction, so
+     * that it appears at once.
+     */
     private Trial startRelay(Scenario scenario, int events) throws SQLException {
         if (relay == null) {
             database.execute("CREATE DATABASE relay");

@@ -14,7 +14,7 @@ import java.util.Optional;
 /** The demo's business tables. Concurrent runs share them under a lock, and the last run to end drops them. */
 public final class DemoSchema implements AutoCloseable {
 
-    /** As in {@code demo_tables.sql}. Few, so that writers contend for the same rows. */
+    /** The number of customers in {@code demo_tables.sql}. It is small, so that writers contend for the same rows. */
     static final int CUSTOMERS = 8;
 
     private static final String LOCK = "hashtextextended('outbox_demo', 0)";

@@ -30,7 +30,7 @@ public final class OrderTransaction {
 
     public static final String ADDRESS_CHANGED = "AddressChanged";
 
-    /** How many {@link #placeOrder} appends. */
+    /** How many events {@link #placeOrder} appends. */
     static final int EVENTS_OF_AN_ORDER = 2;
 
     private final Connection connection;

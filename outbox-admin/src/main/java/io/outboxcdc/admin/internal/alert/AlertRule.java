@@ -171,7 +171,7 @@ public enum AlertRule {
             above(Metric.AUDIT_DUPLICATED_EVENTS, 0),
             Hold.NONE,
             "Events were duplicated despite exactly-once delivery"),
-    // Leaves time to compare a backlog after the monitor was down.
+    // The one-hour delay lets the audit catch up after the monitor was down.
     AUDIT_STALLED(WARNING, is(Metric.AUDIT_STALLED, 1), Hold.HOUR, "The delivery audit has stalled"),
     EVENTS_OWED(WARNING, is(Metric.OWES_EVENTS, 1), Hold.MINUTES_5, "Events may be missing and a replay is pending"),
     UPKEEP_FAILING(WARNING, is(Metric.UPKEEP_FAILING, 1), Hold.MINUTES_5, "Outbox maintenance is failing"),

@@ -14,7 +14,7 @@ public final class MeasurementIndex {
     private final Map<Metric, List<Measurement>> byMetric;
     private final Map<Index, Map<List<String>, List<Measurement>>> indexes = new HashMap<>();
 
-    /** @param labels the names that are looked for, in the metric's order */
+    /** The key of a cached index: a metric, and the names of the labels to look up, in the metric's order. */
     private record Index(Metric metric, List<String> labels) {}
 
     public MeasurementIndex(List<Measurement> measurements) {
@@ -25,7 +25,7 @@ public final class MeasurementIndex {
         return byMetric.getOrDefault(metric, List.of());
     }
 
-    /** Ignores labels that the metric lacks. */
+    /** The metric's measurements that have these label values. Ignores labels that the metric lacks. */
     List<Measurement> of(Metric metric, Map<String, String> labels) {
         List<String> names =
                 metric.of().labels().stream().filter(labels::containsKey).toList();

@@ -126,7 +126,7 @@ public record Stage(String name, Health health, String detail) {
                 .orElseGet(() -> new Stage("Relay", UNKNOWN, reading.reason().orElse("")));
     }
 
-    /** The count of unresolved dead letters is empty if Kafka is not configured. */
+    /** The stage of the topics. {@code deadLetters} counts the unresolved dead letters, and is empty if Kafka is not configured. */
     public static Stage topics(Observation sample, Optional<Reading<Long>> deadLetters) {
         if (sample.usesDebeziumServer()) {
             Stage stage = counted("Topics", deadLetters.orElse(Backlog.NOT_COUNTED), "unresolved dead letter");

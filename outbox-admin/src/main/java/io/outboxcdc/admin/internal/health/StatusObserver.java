@@ -56,7 +56,7 @@ public final class StatusObserver implements AutoCloseable {
 
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(3);
 
-    /** The shards share the {@code backlog}, and the {@code rate} of events written per second. */
+    /** A pipeline's status. {@code backlog} and {@code rate}, the events written per second, cover all its shards. */
     public record Status(
             HealthReport health,
             List<SlotStatus> slots,

@@ -40,7 +40,10 @@ public record StatusRequest(
     static final String DATABASE = "main";
     private static final String DEFAULT = "outbox";
 
-    /** The slot that {@code outboxctl init} gives a connector, if it could have named it. */
+    /**
+     * The slot name that {@code outboxctl init} pairs with this connector; empty if {@code init} would reject the connector's
+     * name.
+     */
     public static Optional<String> usualSlot(String connector) {
         Shard shard = Shard.of(connector);
         try {

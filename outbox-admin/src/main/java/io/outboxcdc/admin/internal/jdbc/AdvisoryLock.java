@@ -7,7 +7,7 @@ import java.time.Duration;
 /** The locks that keep two runs of an operation apart. Released versions use the same names. */
 public record AdvisoryLock(String name) {
 
-    /** Followed by the slot's name. The monitor recognizes a running recovery by this lock. */
+    /** A recovery's lock is named with this prefix and the slot's name. The monitor recognizes a running recovery by this lock. */
     public static final String SLOT_RECOVERY_PREFIX = "outboxctl slot recover ";
 
     public static final AdvisoryLock SLOT_REPLAY = new AdvisoryLock("outboxctl slot replay");

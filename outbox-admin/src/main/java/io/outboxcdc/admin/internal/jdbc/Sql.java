@@ -42,7 +42,7 @@ public final class Sql {
         }
     }
 
-    /** Valid with either setting of {@code standard_conforming_strings}. */
+    /** Quotes text as an SQL literal that is valid with either setting of {@code standard_conforming_strings}. */
     public static String literal(String text) {
         return "E'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'";
     }

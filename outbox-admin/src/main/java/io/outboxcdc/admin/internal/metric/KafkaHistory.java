@@ -28,14 +28,17 @@ public final class KafkaHistory {
         return new Saved(Map.copyOf(heartbeats), Map.copyOf(latest), Map.copyOf(intervals));
     }
 
-    /** The monitor's downtime does not count towards a heartbeat's age. */
+    /** Restores the previous run's state. The monitor's downtime, {@code away}, does not count towards a heartbeat's age. */
     public void restore(Saved saved, Duration away) {
         saved.heartbeats().forEach((key, seen) -> heartbeats.put(key, seen.plus(away)));
         latest.putAll(saved.latest());
         intervals.putAll(saved.intervals());
     }
 
-    /** Until the first heartbeat, its age counts from the first sample. It stays 0 unless heartbeats are known to be enabled. */
+    /**
+     * Adds a sample. Until a heartbeat is seen, the heartbeat age counts from the first sample. The age stays 0 unless heartbeats
+     * are known to be enabled.
+     */
     public void take(Snapshot snapshot) {
         for (SlotStatus slot : snapshot.slots()) {
             if (slot.observation().kafka().isEmpty()) {

@@ -35,7 +35,7 @@ public final class ConnectReader {
 
     public static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** How much longer a request for an offset may continue in the background. */
+    /** How long an offset request may continue in the background after the ordinary timeout. */
     private static final Duration FOR_OFFSETS = Duration.ofSeconds(30);
 
     private static final Reading<Optional<StoredOffset>> NOT_WATCHED = Reading.unknown("not watched");
@@ -67,7 +67,10 @@ public final class ConnectReader {
         return read(Map.of());
     }
 
-    /** The same for repeated sampling: given a connector's slot, its offset is requested only when it could show something new. */
+    /**
+     * Like {@link #read()}, for repeated sampling. If {@code slots} has a connector's slot, its offset is requested only when it
+     * could show something new.
+     */
     public Reading<Map<String, ConnectorFacts>> read(Map<String, SlotPosition> slots) {
         try {
             JsonNode all = client.connectors();
@@ -91,8 +94,9 @@ public final class ConnectReader {
     }
 
     /**
-     * Whether the workers run source tasks in transactions; empty if they do not answer. The REST API reveals that only when it validates a
-     * configuration that requires exactly-once. This one names no database, so the worker connects to none.
+     * Whether the workers run source tasks in transactions; empty if they do not answer. The REST API reveals that only when it
+     * validates a configuration that requires exactly-once. The configuration that is sent names no database, so the worker
+     * connects to none.
      */
     public Optional<Boolean> usesExactlyOnce(Pipeline pipeline) {
         String key = "exactly.once.support";

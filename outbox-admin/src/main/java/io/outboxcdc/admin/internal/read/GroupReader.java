@@ -59,7 +59,7 @@ public final class GroupReader implements AutoCloseable {
         return adminSettings;
     }
 
-    /** Empty if Kafka is unavailable, rather than stale. */
+    /** The current lag of each group. If Kafka is unavailable, returns an empty list instead of stale values. */
     public List<GroupLag> read() {
         try {
             List<GroupLag> lags = readLags(open());

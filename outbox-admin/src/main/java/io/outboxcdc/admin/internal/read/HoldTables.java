@@ -25,7 +25,10 @@ public record HoldTables(List<TableId> outboxes) {
             SELECT count(*), coalesce(sum(events), 0) FROM (
                 SELECT count(*) FILTER (WHERE reason IS NULL) AS events FROM %s AS waiting WHERE NOT releasing GROUP BY aggregate_id) AS held""";
 
-    /** Unless the pipeline is known to hold aggregates, tables that the role cannot read are omitted. */
+    /**
+     * Finds the outboxes that have hold tables. Tables that the role cannot read are omitted, unless {@code holds} says that the
+     * pipeline holds aggregates.
+     */
     public static HoldTables of(Connection connection, Predicate<TableId> isOutbox, boolean holds) throws SQLException {
         return new HoldTables(
                 Sql.list(connection, FIND, row -> new TableId(row.getString(1), row.getString(2)), holds).stream()
@@ -45,7 +48,7 @@ public record HoldTables(List<TableId> outboxes) {
                         Collectors.joining("", "^(", ")$"), names -> "slot_name ~ " + Sql.literal(names)));
     }
 
-    /** A subquery with the columns of {@code outbox_waiting}. There must be a table. */
+    /** A subquery for these slots' rows of {@code outbox_waiting}, over all outboxes. There must be at least one outbox. */
     public String waiting(List<String> slots) {
         return outboxes.stream()
                 .map(outbox -> "SELECT * FROM " + Sql.related(outbox, "waiting").sql() + " WHERE " + ofSlots(slots))

@@ -190,8 +190,8 @@ public final class KafkaReader implements AutoCloseable {
     }
 
     /**
-     * Heartbeats start just before the end. Dead letters start ten minutes back, to cover a restart; a topic that appears later
-     * starts at its beginning, or where it was left.
+     * Sets where reading starts: just before the end for heartbeats, and ten minutes back for dead letters, to cover a restart of
+     * the monitor. A dead-letter topic that appears later is read from its beginning, or from where reading stopped.
      */
     private void seekNewPartitions(
             Consumer<byte[], byte[]> open, Set<TopicPartition> added, Set<TopicPartition> ofHeartbeats) {

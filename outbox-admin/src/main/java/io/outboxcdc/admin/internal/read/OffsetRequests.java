@@ -46,7 +46,7 @@ final class OffsetRequests {
         this.timedOut = Reading.unknown("Kafka Connect at " + url + " does not answer offset requests in time");
     }
 
-    /** By connector name. The cache is used only for connectors that have an entry in {@code slots}. */
+    /** The stored offsets by connector name. The cache is used only for connectors that have an entry in {@code slots}. */
     Map<String, Reading<Optional<StoredOffset>>> read(
             List<ConnectorFacts> connectors, Map<String, SlotPosition> slots) {
         long begin = System.nanoTime();

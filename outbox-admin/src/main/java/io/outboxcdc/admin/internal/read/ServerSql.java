@@ -74,7 +74,10 @@ final class ServerSql {
             ORDER BY t.bounds NULLS FIRST, t.relname
             """.replace("$table", TABLE);
 
-    /** The time until no partition applies. No row unless the key is one timestamptz range and there is no DEFAULT partition. */
+    /**
+     * The seconds until inserts find no partition. Returns no row unless the partition key is one timestamptz range and there is
+     * no DEFAULT partition.
+     */
     static final String PARTITIONS_AHEAD = """
             WITH root AS MATERIALIZED (
                 SELECT p.partrelid FROM pg_partitioned_table p

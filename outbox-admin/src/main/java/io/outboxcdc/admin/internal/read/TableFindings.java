@@ -15,7 +15,7 @@ public final class TableFindings {
 
     private TableFindings() {}
 
-    /** A check that fails becomes a note. */
+    /** Checks an outbox's partitioning and retention. An SQL error becomes an informational finding. */
     public static List<Finding> read(Connection connection, TableId outbox, String slot) {
         List<Finding> findings = new ArrayList<>();
         try {

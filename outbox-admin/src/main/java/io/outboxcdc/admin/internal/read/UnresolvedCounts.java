@@ -184,7 +184,10 @@ public final class UnresolvedCounts implements AutoCloseable {
         }
     }
 
-    /** With Debezium Server, the kept rows stand for the dead letters. Returns false for other pipelines. */
+    /**
+     * Counts a Debezium Server pipeline's dead letters by the rows that retention keeps for them. Returns false for other
+     * pipelines.
+     */
     private boolean countKeptRows(ExpectedSlot slot) {
         TableId outbox = slot.tableId();
         if (!connection
@@ -201,7 +204,7 @@ public final class UnresolvedCounts implements AutoCloseable {
         return true;
     }
 
-    /** The total of all shards is reported under the first one, as with dead letters. */
+    /** Counts the held aggregates. The total of all shards is reported under the first one, as with dead letters. */
     private void countHeld(Map<String, PublicationFacts> bySlot) {
         if (database.slots().isEmpty()) {
             putHeld(
@@ -230,7 +233,10 @@ public final class UnresolvedCounts implements AutoCloseable {
         count.value().ifPresent(known -> held.put(slot, known));
     }
 
-    /** An inbox in the schema of another pipeline's outbox belongs to that service. */
+    /**
+     * Counts parked messages, except in {@code foreignSchemas}: an inbox in the schema of another pipeline's outbox belongs to
+     * another service.
+     */
     private static Reading<Long> countParked(ParkedMessages messages, Set<String> foreignSchemas) {
         long total = messages.counts().stream()
                 .filter(count -> !foreignSchemas.contains(count.inbox().schema()))

@@ -122,7 +122,10 @@ final class ServerTrack {
         }
     }
 
-    /** A restored disk keeps its timeline. It is recognized by a startup checkpoint before the last known end of the WAL. */
+    /**
+     * Detects a restore from a disk snapshot, which keeps the timeline: the server has restarted with a checkpoint before the
+     * last known end of the WAL.
+     */
     private Optional<Promotion> restored(Instant now, ServerFacts facts) {
         return heads.latest()
                 .filter(last ->

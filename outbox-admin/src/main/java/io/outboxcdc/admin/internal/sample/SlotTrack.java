@@ -49,7 +49,10 @@ final class SlotTrack {
     private Measures measures = Measures.NONE;
     private Optional<Lsn> sent = Optional.empty();
     private WorkerSettings worker = WorkerSettings.UNKNOWN;
-    /** The last known value, because Connect may not answer in the sample that shows a promotion. */
+    /**
+     * The last known result of {@link Observation#taskChecksContinuity}, because Connect may not answer in the sample that shows
+     * a promotion.
+     */
     private boolean taskChecksContinuity;
 
     /** The publication whose OID the memory tracks: the first that was found. */
@@ -140,7 +143,7 @@ final class SlotTrack {
         return after;
     }
 
-    /** Uses the last known worker settings while the offset cannot be read. */
+    /** How often the pipeline should show progress. Uses the last known worker settings while the offset cannot be read. */
     Cadence cadence(Optional<ConnectorFacts> connector, Optional<StoredOffset> offset) {
         worker = offset.map(StoredOffset::worker).orElse(worker);
         return Cadence.of(

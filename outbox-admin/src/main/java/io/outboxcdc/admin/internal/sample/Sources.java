@@ -108,7 +108,7 @@ public final class Sources implements AutoCloseable {
         return settings;
     }
 
-    /** Allows Kafka to be read after a restart while Connect is unavailable. */
+    /** Restores the saved {@link #topicSettings}, so that a restarted monitor can read Kafka while Connect is unavailable. */
     void restoreTopics(Map<String, Map<String, String>> settings) {
         for (ConnectTarget target : targets.values()) {
             Map<String, ConnectorFacts> known = new ConcurrentHashMap<>();

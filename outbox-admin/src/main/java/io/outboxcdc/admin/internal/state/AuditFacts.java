@@ -15,7 +15,7 @@ import java.util.Optional;
 public record AuditFacts(
         Optional<Progress> progress, String obstacle, Events missing, Events duplicated, String table) {
 
-    /** Begins an obstacle that is part of normal operation. */
+    /** The prefix of an {@code obstacle} that describes a normal wait rather than a failure. */
     public static final String WAITING = "waiting for ";
 
     public static final int STALE_SECONDS = 300;

@@ -13,7 +13,7 @@ public final class DeliveryLag {
 
     private DeliveryLag() {}
 
-    /** {@code confirmed} and {@code sent} are the ages of the slot's and the walsender's positions. */
+    /** Estimates the lag. {@code confirmed} and {@code sent} are the ages of the slot's and the walsender's positions. */
     public static TimeLag of(Observation sample, TimeLag confirmed, TimeLag sent) {
         Duration delay = sample.cadence().confirmationDelay();
         Duration limit = delay.plus(GRACE);

@@ -13,7 +13,10 @@ public record Gap(Lsn slot, Lsn offset, boolean madeAnew) {
         this(slot, offset, false);
     }
 
-    /** Compares the two positions only; {@link OffsetCheck} applies all rules. */
+    /**
+     * The gap if the slot's position is past the stored offset. This compares only those two; {@link OffsetCheck} applies all
+     * rules.
+     */
     public static Optional<Gap> between(Optional<Lsn> confirmed, Optional<StoredOffset> stored) {
         Optional<Lsn> offset = stored.flatMap(StoredOffset::farthest);
         return offset.isPresent() && confirmed.isPresent() && confirmed.get().isAfter(offset.get())

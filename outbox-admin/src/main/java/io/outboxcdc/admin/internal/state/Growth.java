@@ -32,12 +32,18 @@ public final class Growth {
 
     private Growth() {}
 
-    /** Never negative; empty while there are too few samples. */
+    /**
+     * The growth rate of retained WAL that is sampled every {@code intervalMillis}. Never negative; empty while there are too few
+     * samples.
+     */
     public static OptionalDouble bytesPerSecond(TimeSeries retained, long intervalMillis) {
         return bytesPerSecond(retained, intervalMillis, Duration.ZERO);
     }
 
-    /** The same for WAL that is released only at this interval. A shorter window would mistake one tooth for a trend. */
+    /**
+     * The growth rate of WAL that is released only every {@code releaseInterval}. Windows that span too few releases are skipped,
+     * because they would mistake the rise between two releases for a trend.
+     */
     public static OptionalDouble bytesPerSecond(TimeSeries retained, long intervalMillis, Duration releaseInterval) {
         return LongStream.of(WINDOWS)
                 .filter(samples -> Duration.ofMillis(samples * intervalMillis)

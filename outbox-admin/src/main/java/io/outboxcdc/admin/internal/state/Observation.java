@@ -84,7 +84,7 @@ public record Observation(
                 .orElse(connector.flatMap(Reading::value).isPresent());
     }
 
-    /** Heartbeats during a stall show that the producer and brokers work. */
+    /** Whether a heartbeat has reached Kafka since the slot stalled, which shows that the producer and brokers work. */
     boolean heartbeatsArrive() {
         return kafka.flatMap(Reading::value)
                 .flatMap(KafkaFacts::newestHeartbeat)
@@ -124,7 +124,7 @@ public record Observation(
                 .isPresent();
     }
 
-    /** Whether the task is known to go back or fail after a promotion or restore, and so skips nothing. */
+    /** Whether the task is known to rewind or fail after a promotion or restore, and so skips nothing. */
     public boolean taskChecksContinuity() {
         return otherSlot().isEmpty()
                 && connectorFacts()
@@ -189,7 +189,7 @@ public record Observation(
                 && !server.value().map(ServerFacts::inRecovery).orElse(true);
     }
 
-    /** Empty unless both the database and the connector were read. */
+    /** The comparison of the stored offset with the slot; empty unless both the database and the connector were read. */
     Optional<OffsetCheck> offsetCheck() {
         return server.value()
                 .flatMap(facts -> connectorFacts()

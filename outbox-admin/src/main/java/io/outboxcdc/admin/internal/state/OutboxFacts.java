@@ -28,7 +28,10 @@ public record OutboxFacts(
     /** {@code bounds} is the output of {@code pg_get_expr}. */
     public record Partition(String name, String bounds) {}
 
-    /** At least 1 while maintenance runs, and 0 when inserts fail. */
+    /**
+     * How far ahead partitions exist, divided by how far ahead maintenance creates them. At least 1 while maintenance works, and
+     * 0 when inserts fail.
+     */
     public OptionalDouble aheadRatio() {
         return aheadSeconds.isEmpty()
                 ? OptionalDouble.empty()

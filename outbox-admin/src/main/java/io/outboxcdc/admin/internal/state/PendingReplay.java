@@ -11,7 +11,10 @@ import java.util.Optional;
  */
 public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
 
-    /** Empty if nothing was skipped, the replay is already recorded, the server is a standby, or the slot is not registered. */
+    /**
+     * The replay that this sample shows to be needed. Empty if nothing was skipped, the replay is already recorded, the server is
+     * a standby, or the slot is not registered.
+     */
     public static Optional<PendingReplay> of(Observation sample) {
         return registration(sample)
                 .filter(registration ->

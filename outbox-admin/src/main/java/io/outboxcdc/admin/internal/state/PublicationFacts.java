@@ -38,7 +38,7 @@ public record PublicationFacts(Pipeline pipeline, Catalog catalog, Set<String> a
                 .reduce((one, other) -> one + "; " + other);
     }
 
-    /** The slot's outboxes, starting with the configured one; only that one when none exists. */
+    /** The slot's outboxes, with the configured table first. If no outbox exists, returns just the configured table. */
     public List<TableId> tables(ExpectedSlot slot) {
         return catalog.tables().isEmpty()
                 ? List.of(slot.tableId())

@@ -62,7 +62,7 @@ public record SlotRegistration(
                 receipt);
     }
 
-    /** Whether a task has found that Kafka lacks delivered events, which can precede others that it still has. */
+    /** Whether a task has found that Kafka lost delivered events. Kafka may still have later events. */
     public boolean lostByKafka() {
         return GapRule.Kafka.recordedIn(Optional.of(row())) == GapRule.Kafka.LOST;
     }

@@ -83,7 +83,7 @@ public record StoredOffset(
         return safeguardsOff.contains(Safeguard.GAP_DETECTION);
     }
 
-    /** A copy at another position, with the same labels. */
+    /** A copy with all three LSNs set to {@code position} and no commit time. */
     public StoredOffset movedTo(Optional<Lsn> position) {
         return new StoredOffset(
                 position,

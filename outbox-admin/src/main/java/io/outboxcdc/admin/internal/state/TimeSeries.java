@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps every sample for an hour, or as long as {@link Growth} needs, and then one point per five minutes. That point is the
- * maximum at the last time, which preserves peaks and rising positions. If the clock is set back, future points are dropped.
- * Not thread-safe.
+ * Keeps every sample for an hour, or as long as {@link Growth} needs, and then one point per five minutes. That point has the
+ * interval's highest value and its last timestamp, which preserves both peaks and rising WAL positions. If the clock is set back,
+ * future points are dropped. Not thread-safe.
  */
 public final class TimeSeries {
 

@@ -15,7 +15,7 @@ public record WalHolder(Optional<String> slot, String who, String next) {
         return of(server.holders(), server.writers(), writerAge);
     }
 
-    /** WAL that is confirmed but retained is attributed to the oldest open transaction. */
+    /** Describes each holder that retains WAL. WAL that is confirmed but retained is attributed to the oldest open transaction. */
     public static List<WalHolder> of(List<Holder> holders, List<OpenWriter> writers, Duration writerAge) {
         Optional<OpenWriter> writer =
                 writers.stream().findFirst().filter(oldest -> oldest.seconds() >= writerAge.toSeconds());
