@@ -59,7 +59,8 @@ DECLARE
     item record;
     revoked text;
 BEGIN
-    -- Versioned installation. outboxctl trusts outbox_schema_version only if this procedure contains that phrase. Scripts before
+    -- Versioned installation. outboxctl trusts outbox_schema_version only if this procedure's source contains those two words, so keep
+    -- them. Scripts before
     -- 0.4.0 replace the procedure without updating that table.
     FOR item IN
         SELECT format('TABLE %s', oid::regclass) AS name, 'r' AS kind, relowner AS owner, relacl AS acl
@@ -133,7 +134,8 @@ LANGUAGE plpgsql STABLE AS $legal$
 DECLARE
     bytes bigint;
 BEGIN
-    -- Accepts ordinary events with few operators, because every transaction initializes each expression that it reaches.
+    -- Fast path for ordinary events. It uses few SQL operators, because PL/pgSQL initializes each expression on its first use in every
+    -- transaction.
     -- This must be stricter than the rules below, which decide everything else.
     IF getdatabaseencoding() = 'UTF8'
             AND aggregate_type COLLATE "C" ~ '^[a-zA-Z0-9_-][a-zA-Z0-9._-]*$'

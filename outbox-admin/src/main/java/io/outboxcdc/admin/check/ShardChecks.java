@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether the shards together deliver every row exactly once. Only rows that this connector skips are critical, so that the monitor
+ * Whether the shards together deliver every row exactly once. A finding is critical only if this connector's own shard skips rows, so
+ * that the monitor
  * asks for a replay of that shard alone.
  */
 record ShardChecks(Pipeline pipeline, Facts facts, Shard own, Findings out) {

@@ -24,8 +24,9 @@ import java.util.Properties;
 import java.util.function.Supplier;
 
 /**
- * Audits one pipeline with all its shards. Each round compares the window that ends at the previous round's mark, once the slots have
- * confirmed it, and then takes the next mark. Several monitors may audit one pipeline. Not thread-safe.
+ * Audits one pipeline with all its shards. Each round compares a window of outbox rows with Kafka, once the slots have confirmed those
+ * rows. The window ends at a {@link Mark}, the transaction id that the previous round recorded. Several monitors may audit one
+ * pipeline. Not thread-safe.
  */
 public final class Audit {
 
@@ -123,7 +124,8 @@ public final class Audit {
     }
 
     /**
-     * The end of the next window to compare, after an attempt to {@linkplain Mark#tryToClose close} it. Empty if there is none,
+     * The end of the next window to compare. Once all earlier transactions have ended, this also records the WAL position that the
+     * slots must confirm. Empty if there is none,
      * or the checkpoints or the server have changed.
      */
     private Optional<Pending> due(Connection connection, List<Checkpoint> history) throws SQLException {

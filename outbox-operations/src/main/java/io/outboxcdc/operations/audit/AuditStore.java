@@ -21,8 +21,8 @@ record AuditStore(Connection connection, TableId outbox, String pipeline) {
     }
 
     /**
-     * Stores the routing digest. A task restarts some time after its configuration changes, so a new one counts only from the
-     * next round.
+     * Stores the routing digest. A task restarts some time after its configuration changes, so a new digest counts only from the next
+     * audit round.
      */
     private static final String ROUTING = """
             UPDATE %s SET routing = given,

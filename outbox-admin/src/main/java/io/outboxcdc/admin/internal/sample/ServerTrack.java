@@ -79,7 +79,7 @@ final class ServerTrack {
             promotion = restored(now, facts);
         }
         started = Optional.of(facts.started());
-        // A configured identifier remains the expected one after the option is removed.
+        // Save a configured system identifier too, so that it stays expected if it is removed from the configuration.
         if (identifier.orElse("").isEmpty() || target.systemIdentifier().equals(found) || isRegisteredSince(facts)) {
             identifier = found;
         }
@@ -131,8 +131,8 @@ final class ServerTrack {
                 .filter(last ->
                         !facts.inRecovery() && started.isPresent() && !started.equals(Optional.of(facts.started())))
                 .filter(last -> facts.checkpoint().position() < last.value())
-                // Date the restore just after the previous sample, so that only offsets seen until then count as stored
-                // before it.
+                // The time of the restore is unknown. Assume 1 ms after the previous sample, so that only the
+                // connector offsets seen by then count as older than the restore.
                 .map(last -> new Promotion(facts.checkpoint(), (now.toEpochMilli() - last.millis() - 1) / MILLIS));
     }
 

@@ -129,7 +129,7 @@ public final class Sources implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.warn("Failed to read {}.", target, e);
             String why = "unexpected response: " + e;
-            // Kafka stays monitored, so that its alerts do not resolve.
+            // Report Kafka as unknown. An absent reading would mean that it is not monitored, and resolve its alerts.
             return new ClusterReading(
                     target,
                     Reading.unknown(why),

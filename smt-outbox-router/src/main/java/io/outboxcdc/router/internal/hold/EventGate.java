@@ -47,12 +47,15 @@ public class EventGate {
     /** Records an event that is about to be sent to its topic. */
     public void recordEvent(OutboxEvent event) {}
 
-    /** The event in a record that was held. Its row may predate the router's settings, so the task has already read it. */
+    /**
+     * The decoded event if this record was held and is now being released; otherwise empty. The task decodes it, because the router's
+     * settings may have changed since the row was written.
+     */
     public Optional<OutboxEvent> released(ConnectRecord<?> record) {
         return Optional.empty();
     }
 
-    /** With {@code hold}, whether a record may proceed. Otherwise the router drops it, and the task offers it again later. */
+    /** Whether a record may be routed now under {@code on.invalid.event=hold}. If not, the router drops it, and the task offers it again later. */
     public boolean admits(ConnectRecord<?> record) {
         throw new ConnectException(TaskCode.HOLD_UNSUPPORTED.message(
                 "on.invalid.event=hold needs connector.class=io.outboxcdc.router.OutboxConnector in Kafka Connect."
@@ -61,7 +64,7 @@ public class EventGate {
 
     /**
      * The dead letter that this record has already become, if any. Connect applies the router again after a failed send, and a
-     * record that already holds its aggregate must remain a dead letter.
+     * record that already blocks its aggregate's later events must remain a dead letter.
      */
     public Optional<Verdict.DeadLetter> earlierVerdict(ConnectRecord<?> record) {
         return Optional.empty();

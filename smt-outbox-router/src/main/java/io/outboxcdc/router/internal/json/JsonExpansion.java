@@ -33,7 +33,7 @@ public final class JsonExpansion {
     /**
      * An expanded document.
      *
-     * @param schemaBytes roughly what the schema takes where a converter writes it beside each value
+     * @param schemaBytes the estimated size of the serialized schema, for converters that include it in every record
      */
     public record Expanded(Schema schema, Object value, long schemaBytes) {}
 

@@ -13,7 +13,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Refreshes Debezium's gauges of the last event (summary, lag and position) for at most 16 events in 10 ms. Each refresh formats text and
- * wakes a statistics thread. Counters stay exact. For one meter, on the streaming thread.
+ * wakes a statistics thread. Counters stay exact. Not thread-safe: use one instance per Debezium meter, and call it only from the
+ * streaming thread.
  */
 final class SampledMetadata implements EventMetadataProvider {
 
