@@ -60,8 +60,7 @@ DECLARE
     revoked text;
 BEGIN
     -- Versioned installation. outboxctl trusts outbox_schema_version only if this procedure's source contains those two words, so keep
-    -- them. Scripts before
-    -- 0.4.0 replace the procedure without updating that table.
+    -- them. Scripts before 0.4.0 replace the procedure without updating that table.
     FOR item IN
         SELECT format('TABLE %s', oid::regclass) AS name, 'r' AS kind, relowner AS owner, relacl AS acl
         FROM pg_class WHERE oid = ANY (tables::regclass[])
@@ -134,8 +133,7 @@ LANGUAGE plpgsql STABLE AS $legal$
 DECLARE
     bytes bigint;
 BEGIN
-    -- Fast path for ordinary events. It uses few SQL operators, because PL/pgSQL initializes each expression on its first use in every
-    -- transaction.
+    -- Fast path for ordinary events. It uses few SQL operators, because PL/pgSQL initializes each expression once per transaction.
     -- This must be stricter than the rules below, which decide everything else.
     IF getdatabaseencoding() = 'UTF8'
             AND aggregate_type COLLATE "C" ~ '^[a-zA-Z0-9_-][a-zA-Z0-9._-]*$'
