@@ -23,7 +23,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A load on a running pipeline, the faults done to it, and the ledger that judges. */
 final class Trial implements AutoCloseable {
@@ -48,6 +50,7 @@ final class Trial implements AutoCloseable {
     private final Optional<Load> load;
     private final List<Duration> recoveries = new ArrayList<>();
     private final long begin = System.nanoTime();
+    private final Set<Long> secondsWithArrivals = ConcurrentHashMap.newKeySet();
     private int faults;
     private long sequence;
     private int taskRestarts;
@@ -188,13 +191,16 @@ final class Trial implements AutoCloseable {
     /** Ends the load and waits until all of it has arrived; what is missing when nothing came for {@link #PATIENCE} is lost. */
     Outcome finish() throws InterruptedException {
         load.ifPresent(Load::close);
-        double seconds = (System.nanoTime() - begin) / 1e9;
+        double loadSeconds = (System.nanoTime() - begin) / 1e9;
         awaitAll();
         if (!reader.awaitCaughtUp(PATIENCE)) {
             throw new IllegalStateException(
                     name + ": the topics could not be read to their end, so nothing is proved.");
         }
         Verdict verdict = ledger.verdict();
+        // Without a load, events arrive in bursts. Counting the outages between them would understate the delivery
+        // rate.
+        double seconds = load.isPresent() ? loadSeconds : Math.max(1, secondsWithArrivals.size());
         Outcome outcome =
                 new Outcome(name, profile, faults, taskRestarts, verdict.committed() / seconds, verdict, recoveries);
         FaultTable.add(outcome);
@@ -254,6 +260,7 @@ final class Trial implements AutoCloseable {
     }
 
     private void arrived(ArrivedEvent event) {
+        secondsWithArrivals.add(Duration.ofNanos(System.nanoTime() - begin).toSeconds());
         event.id().ifPresent(id -> {
             if (event.deadLetterReason().isPresent()) {
                 ledger.seenAsDeadLetter(id);
