@@ -46,6 +46,10 @@ BEGIN
         SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT =
             'The event would not be published. This session needs sql_log_bin=1, binlog_format=ROW and binlog_row_image=FULL.';
     END IF;
+    -- sql_log_bin stays 1 on a server that was started without a binlog.
+    IF NOT @@global.log_bin THEN
+        SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'The event would not be published. Restart the server with log_bin.';
+    END IF;
     -- The connector silently skips MariaDB's compressed rows.
     IF FALSE /*M! OR @@global.log_bin_compress */ THEN
         SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'The event would not be published. The server needs log_bin_compress=OFF.';

@@ -48,6 +48,7 @@ class MySqlGapsIT {
 
             stopsAt(undecodableRow(), "deserializing binlog data");
             stopsAt(rowAfterUnloggedDdl(), "internal schema size");
+            rejectsEventsWithoutABinlog();
             refusesFilters();
             refusesAReplicaThatLogsNoUpdates(flavor);
         }
@@ -74,6 +75,17 @@ class MySqlGapsIT {
         assertThat(pipeline.read(EVENTS)).allMatch(event -> Integer.parseInt(event.id()) < first);
         pipeline.server.sql("UPDATE outbox SET created_at = NOW()");
         replayTheTable();
+    }
+
+    /** The binlog continues seamlessly afterwards, so the connector could not notice an omitted row. */
+    private void rejectsEventsWithoutABinlog() throws Exception {
+        connect.stop("outbox");
+        pipeline.server.restart("--skip-log-bin");
+        assertThatThrownBy(() -> pipeline.server.sql(insert(rows, rows + 1)))
+                .hasMessageContainingAll("45000", "log_bin");
+        pipeline.server.restart();
+        connect.resume("outbox");
+        assertAllDelivered();
     }
 
     private void refusesFilters() throws Exception {
