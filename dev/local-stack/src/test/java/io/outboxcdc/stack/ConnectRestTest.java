@@ -64,6 +64,20 @@ class ConnectRestTest {
     }
 
     @Test
+    void aFailedOffsetWriteIsRetriedUntilTheWorkerGivesAnotherAnswer() {
+        answers.add(new Answer(500, "{\"message\": \"Failed to perform zombie fencing for source connector\"}"));
+        answers.add(new Answer(500, "{\"message\": \"Failed to modify offsets for source connector orders\"}"));
+        answers.add(new Answer(200, "{}"));
+        answers.add(new Answer(500, "{\"message\": \"Request timed out\"}"));
+
+        rest.setOffsets("orders", "{}");
+        assertThat(requests).hasSize(3).containsOnly("PATCH /connectors/orders/offsets");
+
+        assertThatThrownBy(() -> rest.deleteOffsets("orders")).hasMessageContaining("HTTP 500");
+        assertThat(requests).containsOnlyOnce("DELETE /connectors/orders/offsets");
+    }
+
+    @Test
     void aNameThatIsTakenIsRefusedAtOnce() {
         answers.add(new Answer(409, "{\"message\": \"Connector orders already exists\"}"));
 

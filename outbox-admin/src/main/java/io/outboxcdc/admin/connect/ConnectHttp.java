@@ -28,6 +28,7 @@ import java.util.Optional;
 
 import static java.net.HttpURLConnection.HTTP_BAD_REQUEST;
 import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_INTERNAL_ERROR;
 import static java.net.HttpURLConnection.HTTP_MULT_CHOICE;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import static java.net.HttpURLConnection.HTTP_OK;
@@ -44,6 +45,17 @@ final class ConnectHttp {
                     .handle(IOException.class)
                     .abortOn(List.of(HttpTimeoutException.class, ConnectException.class, InterruptedIOException.class))
                     .withDelay(Duration.ofMillis(200))
+                    .build();
+
+    /**
+     * Retries a change of offsets for about 15 s. A worker answers 500 after one failed attempt to fence the tasks or to write
+     * to Kafka, and repeating either step is harmless.
+     */
+    private static final RetryPolicy<HttpResponse<String>> FAILED_OFFSET_WRITE =
+            RetryPolicy.<HttpResponse<String>>builder()
+                    .handleIf((response, failure) -> response != null && isFailedOffsetWrite(response))
+                    .withBackoff(250, 4_000, ChronoUnit.MILLIS)
+                    .withMaxRetries(7)
                     .build();
 
     private final URI url;
@@ -65,7 +77,7 @@ final class ConnectHttp {
         credentials.ifPresent(login -> request.header("Authorization", "Basic " + login));
         HttpResponse<String> response;
         try {
-            response = Failsafe.with(whileUnavailable(timeout), STALE_CONNECTION)
+            response = Failsafe.with(FAILED_OFFSET_WRITE, whileUnavailable(timeout), STALE_CONNECTION)
                     .get(() -> BoundedHttp.send(request.build(), BodyHandlers.ofString(), timeout));
         } catch (FailsafeException e) {
             Exception cause = e.getCause() instanceof Exception inner ? inner : e;
@@ -119,6 +131,13 @@ final class ConnectHttp {
     /** A worker that is about to rebalance answers 500, before it has acted on the request. */
     private static boolean isRebalancing(HttpResponse<String> response) {
         return response.statusCode() > HTTP_CONFLICT && response.body().contains("a rebalance is expected");
+    }
+
+    /** Excludes timeouts, because the worker may still carry out that request. */
+    private static boolean isFailedOffsetWrite(HttpResponse<String> response) {
+        return response.statusCode() == HTTP_INTERNAL_ERROR
+                && (response.body().contains("Failed to modify offsets for source connector")
+                        || response.body().contains("Failed to perform zombie fencing"));
     }
 
     /** Until a worker has read its topics, its web server answers 404 to everything. Connect's own 404 has a JSON message. */

@@ -1,0 +1,52 @@
+package io.outboxcdc.it.faults;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Test;
+
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+
+import static io.outboxcdc.it.faults.OffsetCollection.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Kafka rejects the write with which Connect deletes the offset, when a recovery has already replayed its events. */
+class OffsetWriteIT extends PipelineTrials {
+
+    @Test
+    void aRecoveryFinishesAfterARejectedOffsetWrite() throws Exception {
+        KafkaIncident incident = KafkaIncident.on(stack, profile);
+        incident.deliver(20);
+        stack.stack().connect().stop("outbox");
+        stack.awaitNoReader();
+        incident.write(20);
+        stack.execute("SELECT pg_drop_replication_slot('outbox')");
+        // Admits a transaction marker, which takes 78 bytes. The broker does not retry a marker that is too large.
+        limitOffsetRecords(incident, 80);
+
+        StringWriter output = new StringWriter();
+        FutureTask<Integer> recovery = new FutureTask<>(() -> incident.outboxctl(output, "slot", "recover", "--yes"));
+        new Thread(recovery).start();
+        await().atMost(SOON).until(() -> Files.readString(stack.worker().log()).contains("RecordTooLargeException"));
+        limitOffsetRecords(incident, 1_000_000);
+
+        assertThat(recovery.get()).as(output::toString).isZero();
+        incident.deliver(1);
+    }
+
+    private static void limitOffsetRecords(KafkaIncident incident, int bytes) throws Exception {
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "outbox-connect-offsets");
+        ConfigEntry limit = new ConfigEntry("max.message.bytes", Integer.toString(bytes));
+        try (Admin admin = incident.admin()) {
+            admin.incrementalAlterConfigs(Map.of(topic, List.of(new AlterConfigOp(limit, AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+        }
+    }
+}
