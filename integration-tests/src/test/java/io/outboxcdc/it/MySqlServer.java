@@ -34,6 +34,8 @@ public final class MySqlServer implements AutoCloseable {
         String program = mysql ? System.getProperty("mysqld", "") : "mariadbd";
         assumeTrue(!program.isEmpty(), "Pass the path of MySQL's server in -Dmysqld");
         String data = "--datadir=" + folder.resolve("data");
+        // A starting server deletes every temporary table in this folder, including those of other servers.
+        String temporary = "--tmpdir=" + folder;
         String user = "--user=" + System.getProperty("user.name");
         LoggedProcess.start(
                         folder,
@@ -41,6 +43,7 @@ public final class MySqlServer implements AutoCloseable {
                         mysql ? program : "mariadb-install-db",
                         "--no-defaults",
                         data,
+                        temporary,
                         user,
                         mysql ? "--initialize-insecure" : "--auth-root-authentication-method=normal",
                         mysql ? "--skip-log-bin" : "--skip-test-db")
@@ -49,6 +52,7 @@ public final class MySqlServer implements AutoCloseable {
                 program,
                 "--no-defaults",
                 data,
+                temporary,
                 user,
                 "--port=" + port,
                 "--bind-address=127.0.0.1",
