@@ -16,12 +16,15 @@ import java.util.Set;
  */
 record BinlogCoverage(JdbcConnection server) {
 
+    static final String REPLAY =
+            "Restarting the task does not publish the omitted rows: follow docs/how-to/use-mysql.md#replay-the-table.";
+
     private static final int SYNTAX_ERROR = 1064;
 
     void require(Set<String> databases) throws SQLException {
         Map<String, String> variables = values("SHOW GLOBAL VARIABLES");
         boolean ignoreCase = !"0".equals(variables.get("lower_case_table_names"));
-        Map<String, String> status = firstRow("SHOW BINARY LOG STATUS", "SHOW MASTER STATUS");
+        Map<String, String> status = status();
         String included = status.getOrDefault("Binlog_Do_DB", "");
         for (String database : databases) {
             // The server disregards binlog-ignore-db if binlog-do-db is set.
@@ -36,6 +39,15 @@ record BinlogCoverage(JdbcConnection server) {
         if ("OFF".equals(variables.get(updates)) && ("ON".equals(variables.get("wsrep_on")) || isReplica())) {
             throw refusal("rows that are written on other servers", "Set " + updates + "=ON");
         }
+    }
+
+    BinlogPosition end() throws SQLException {
+        Map<String, String> status = status();
+        return BinlogPosition.of(status.getOrDefault("File", ""), status.getOrDefault("Position", "0"));
+    }
+
+    private Map<String, String> status() throws SQLException {
+        return firstRow("SHOW BINARY LOG STATUS", "SHOW MASTER STATUS");
     }
 
     /**
@@ -83,8 +95,7 @@ record BinlogCoverage(JdbcConnection server) {
     }
 
     private static ConnectException refusal(String omitted, String fix) {
-        return new ConnectException("The server's binlog omits " + omitted + ". " + fix
-                + " and restart the server. Restarting the task does not publish the omitted rows:"
-                + " follow docs/how-to/use-mysql.md#replay-the-table.");
+        return new ConnectException(
+                "The server's binlog omits " + omitted + ". " + fix + " and restart the server. " + REPLAY);
     }
 }

@@ -7,8 +7,10 @@ import io.debezium.pipeline.ErrorHandler;
 import io.debezium.pipeline.EventDispatcher;
 import io.debezium.pipeline.signal.actions.SignalAction;
 import io.debezium.pipeline.signal.actions.SignalActionProvider;
+import io.debezium.pipeline.spi.Offsets;
 import io.debezium.pipeline.spi.Partition;
 import io.debezium.relational.RelationalDatabaseSchema;
+import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
 import io.debezium.spi.converter.CustomConverter;
 import io.debezium.spi.converter.RelationalColumn;
@@ -16,6 +18,7 @@ import io.debezium.spi.schema.DataCollectionId;
 import io.outboxcdc.router.internal.PrivateFields;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceTaskContext;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -23,6 +26,7 @@ import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -62,14 +66,21 @@ public final class BinlogReconnectGuard
                 Object source = PrivateFields.read(coordinator, "streamingSource");
                 ErrorHandler errors = (ErrorHandler) PrivateFields.read(coordinator, "errorHandler");
                 watch(PrivateFields.read(source, "client"), errors);
-                FailStopQueue.install(errors);
                 RelationalDatabaseSchema schema = (RelationalDatabaseSchema) PrivateFields.read(source, "schema");
-                new BinlogCoverage((JdbcConnection) PrivateFields.read(source, "connection"))
+                JdbcConnection server = (JdbcConnection) PrivateFields.read(source, "connection");
+                new BinlogCoverage(server)
                         .require(
                                 schema.tableIds().stream().map(TableId::catalog).collect(Collectors.toSet()));
+                // tableFor returns null for a table that is not captured.
+                List<Table> captured = schema.tableIds().stream()
+                        .map(schema::tableFor)
+                        .filter(Objects::nonNull)
+                        .toList();
+                FailStopQueue.install(
+                        errors, BinlogBacklog.after(resumedOffset(coordinator, config), captured, server));
             } catch (SQLException e) {
                 // Debezium retries if the cause is an SQLException.
-                throw new ConnectException("BinlogReconnectGuard cannot read the server's binlog options.", e);
+                throw new ConnectException("BinlogReconnectGuard cannot query the server.", e);
             } catch (ReflectiveOperationException | IllegalStateException | NoClassDefFoundError e) {
                 throw new ConnectException(
                         "BinlogReconnectGuard cannot reach the binlog client. Use the MySQL or MariaDB connector of Debezium 3.7.",
@@ -77,6 +88,32 @@ public final class BinlogReconnectGuard
             }
         }
         return Map.of();
+    }
+
+    /** The stored offset, with the labels that Debezium drops when it loads one. Empty if a snapshot has replaced it. */
+    @SuppressWarnings("deprecation") // nothing else has the snapshot mode as text
+    private static Map<String, ?> resumedOffset(
+            ChangeEventSourceCoordinator<?, ?> coordinator, CommonConnectorConfig config)
+            throws ReflectiveOperationException {
+        // Only this lambda refers to the task.
+        Object task = PrivateFields.read(coordinator, "errorHandler", "queue", "loggingContextSupplier", "arg$1");
+        Offsets<?, ?> previous = (Offsets<?, ?>) PrivateFields.read(coordinator, "previousOffsets");
+        Map<String, Object> stored = ((SourceTaskContext) PrivateFields.read(task, "context"))
+                .offsetStorageReader()
+                .offset(previous.getTheOnlyPartition().getSourcePartition());
+        if (stored == null) {
+            return Map.of();
+        }
+        Map<String, ?> start = coordinator
+                .getStreamingSource()
+                .orElseThrow()
+                .getOffsetContext()
+                .getOffset();
+        // The mode "initial" always resumes, even if Connect has stored a later offset since the task loaded its own.
+        boolean resumed =
+                config.getConfig().getString("snapshot.mode", "initial").equalsIgnoreCase("initial")
+                        || BinlogPosition.ofOffset(start).equals(BinlogPosition.ofOffset(stored));
+        return resumed ? stored : Map.of();
     }
 
     /**

@@ -1,8 +1,10 @@
 package io.outboxcdc.router;
 
 import io.debezium.connector.base.QueueProvider;
+import io.debezium.pipeline.DataChangeEvent;
 import io.debezium.pipeline.ErrorHandler;
 import io.outboxcdc.router.internal.PrivateFields;
+import org.apache.kafka.connect.errors.ConnectException;
 
 import java.util.Map;
 
@@ -10,26 +12,34 @@ import java.util.Map;
  * Accepts no record after the task has failed. The binlog client reads on after an event that it cannot decode or process, and a poll
  * that is already waiting would return the next event or heartbeat. Connect would store its offset, which is past the failed event.
  */
-record FailStopQueue<T>(QueueProvider<T> records, ErrorHandler errors) implements QueueProvider<T> {
+record FailStopQueue(QueueProvider<DataChangeEvent> records, ErrorHandler errors, BinlogBacklog backlog)
+        implements QueueProvider<DataChangeEvent> {
 
     /** Call before the binlog client starts. The polling thread may keep using the wrapped queue. */
-    static void install(ErrorHandler errors) throws ReflectiveOperationException {
+    @SuppressWarnings("unchecked") // the element type of every connector's queue
+    static void install(ErrorHandler errors, BinlogBacklog backlog) throws ReflectiveOperationException {
         Object owner = PrivateFields.read(errors, "queue");
         if (!(PrivateFields.read(owner, "queue") instanceof QueueProvider<?> records)) {
             throw new IllegalStateException("The task's queue has no QueueProvider");
         }
-        PrivateFields.field(owner, "queue").set(owner, new FailStopQueue<>(records, errors));
+        PrivateFields.field(owner, "queue")
+                .set(owner, new FailStopQueue((QueueProvider<DataChangeEvent>) records, errors, backlog));
     }
 
     @Override
-    public void enqueue(T record) throws InterruptedException {
+    public void enqueue(DataChangeEvent event) throws InterruptedException {
         if (errors.getProducerThrowable() == null) {
-            records.enqueue(record);
+            try {
+                records.enqueue(new DataChangeEvent(backlog.check(event.getRecord())));
+            } catch (ConnectException e) {
+                // Fail the task directly, because Debezium can be configured to skip an event that throws.
+                errors.setProducerThrowable(e);
+            }
         }
     }
 
     @Override
-    public T poll() throws InterruptedException {
+    public DataChangeEvent poll() throws InterruptedException {
         return records.poll();
     }
 

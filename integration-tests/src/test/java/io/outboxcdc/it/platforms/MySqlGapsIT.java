@@ -49,6 +49,7 @@ class MySqlGapsIT {
             stopsAt(undecodableRow(), "deserializing binlog data");
             stopsAt(rowAfterUnloggedDdl(), "internal schema size");
             rejectsEventsWithoutABinlog();
+            findsRowsFilteredWhileStopped();
             refusesFilters();
             refusesAReplicaThatLogsNoUpdates(flavor);
         }
@@ -77,7 +78,6 @@ class MySqlGapsIT {
         replayTheTable();
     }
 
-    /** The binlog continues seamlessly afterwards, so the connector could not notice an omitted row. */
     private void rejectsEventsWithoutABinlog() throws Exception {
         connect.stop("outbox");
         pipeline.server.restart("--skip-log-bin");
@@ -86,6 +86,20 @@ class MySqlGapsIT {
         pipeline.server.restart();
         connect.resume("outbox");
         assertAllDelivered();
+    }
+
+    private void findsRowsFilteredWhileStopped() throws Exception {
+        connect.stop("outbox");
+        pipeline.server.sql(row());
+        pipeline.server.restart("--binlog-ignore-db=shop-eu");
+        String omitted = "seq " + pipeline.server.sql(row() + "SELECT LAST_INSERT_ID();" + row()) + " ";
+        pipeline.server.restart();
+        pipeline.server.sql(row());
+        connect.resume("outbox");
+        awaitFailure(omitted);
+        restart();
+        awaitFailure(omitted);
+        replayTheTable();
     }
 
     private void refusesFilters() throws Exception {
