@@ -2,6 +2,7 @@ package io.outboxcdc.router;
 
 import io.debezium.jdbc.JdbcConnection;
 import io.debezium.relational.Table;
+import io.outboxcdc.router.internal.offset.SourceOffset;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -72,17 +73,7 @@ record BinlogBacklog(Map<String, UnreadRows> tables, BinlogPosition end) {
             }
             rows.label(offset);
         });
-        return new SourceRecord(
-                record.sourcePartition(),
-                offset,
-                record.topic(),
-                record.kafkaPartition(),
-                record.keySchema(),
-                record.key(),
-                record.valueSchema(),
-                record.value(),
-                record.timestamp(),
-                record.headers());
+        return SourceOffset.replaced(record, offset);
     }
 
     private void markRead(SourceRecord insert) {

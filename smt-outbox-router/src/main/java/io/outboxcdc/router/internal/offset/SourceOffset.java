@@ -86,7 +86,7 @@ public final class SourceOffset {
         return offset.get(key) instanceof Number number ? number.longValue() : 0;
     }
 
-    static SourceRecord replaced(SourceRecord record, Map<String, ?> offset) {
+    public static SourceRecord replaced(SourceRecord record, Map<String, ?> offset) {
         return new SourceRecord(
                 record.sourcePartition(),
                 offset,
