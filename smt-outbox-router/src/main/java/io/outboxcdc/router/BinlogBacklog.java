@@ -23,7 +23,7 @@ import java.util.Map;
  * @param tables by qualified name
  * @param end the end of the binlog after the unread rows were listed, so all of them must precede it
  */
-record BinlogBacklog(Map<String, UnreadRows> tables, BinlogPosition end) {
+record BinlogBacklog(Map<String, UnreadRows> tables, BinlogOffset end) {
 
     private static final Logger LOG = LoggerFactory.getLogger(BinlogBacklog.class);
     private static final String MISSING_OR_FORBIDDEN = "42";
@@ -65,7 +65,7 @@ record BinlogBacklog(Map<String, UnreadRows> tables, BinlogPosition end) {
             // The offset of a snapshot's record does not show how far the binlog was read.
             if (rows.lowest().isPresent()
                     && !offset.containsKey("snapshot")
-                    && !BinlogPosition.ofOffset(offset).isBefore(end)) {
+                    && !BinlogOffset.of(offset).isBefore(end)) {
                 throw new ConnectException(
                         "The binlog lacks the row with seq " + rows.lowest().getAsLong() + " of " + name
                                 + ", and possibly later rows. A server option such as binlog-ignore-db can cause this. "

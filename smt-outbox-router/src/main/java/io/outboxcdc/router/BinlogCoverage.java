@@ -41,9 +41,9 @@ record BinlogCoverage(JdbcConnection server) {
         }
     }
 
-    BinlogPosition end() throws SQLException {
+    BinlogOffset end() throws SQLException {
         Map<String, String> status = status();
-        return BinlogPosition.of(status.getOrDefault("File", ""), status.getOrDefault("Position", "0"));
+        return BinlogOffset.of(status.getOrDefault("File", ""), status.getOrDefault("Position", "0"));
     }
 
     private Map<String, String> status() throws SQLException {

@@ -112,7 +112,7 @@ public final class BinlogReconnectGuard
         // The mode "initial" always resumes, even if Connect has stored a later offset since the task loaded its own.
         boolean resumed =
                 config.getConfig().getString("snapshot.mode", "initial").equalsIgnoreCase("initial")
-                        || BinlogPosition.ofOffset(start).equals(BinlogPosition.ofOffset(stored));
+                        || BinlogOffset.of(start).equals(BinlogOffset.of(stored));
         return resumed ? stored : Map.of();
     }
 
