@@ -64,7 +64,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: slot-monitor
-          image: "registry.example.com/outbox-monitor:0.4.0" # yours
+          image: "registry.example.com/outbox-monitor:0.5.0" # yours
           env:
             - name: OUTBOX_DB_HOST
               value: "postgres" # yours

@@ -14,7 +14,8 @@ import java.util.Map;
 enum ReleasedBuild {
     V0_1_0("49f1ea1", "monitoring,polling-relay"),
     V0_2_0("baea5e3", "cli,polling-relay"),
-    V0_3_0("ffb5f338", "dev/cli,polling-relay");
+    V0_3_0("ffb5f338", "dev/cli,polling-relay"),
+    V0_4_0("270e62cf", "dev/cli,polling-relay");
 
     private final String commit;
     private final String modules;

@@ -47,7 +47,7 @@ class ReleasedExamplesIT {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"0.2.0, baea5e3", "0.3.0, ffb5f338"})
+    @CsvSource({"0.2.0, baea5e3", "0.3.0, ffb5f338", "0.4.0, 270e62cf"})
     void theExamplePassesItsTestsUnchanged(String release, String commit, @TempDir Path example) throws Exception {
         String output = run(
                 example, "git -C \"$SOURCE\" archive " + commit + ":examples/spring-boot-orders | tar -x; mvn verify");
