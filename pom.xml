@@ -27,13 +27,13 @@
 
   <modules>
     <module>smt-outbox-router</module>
-    <module>outbox-sql</module>
+    <module>core/outbox-sql</module>
     <module>outbox-client</module>
     <module>outbox-spring-boot-starter</module>
     <module>outbox-spring-boot-test</module>
-    <module>service</module>
-    <module>outbox-admin</module>
-    <module>outbox-operations</module>
+    <module>core/service</module>
+    <module>core/outbox-admin</module>
+    <module>core/outbox-operations</module>
     <module>dev/local-broker</module>
     <module>dev/local-stack</module>
     <module>monitoring</module>

@@ -148,7 +148,7 @@
             <configuration>
               <compileSourceRoots>
                 <compileSourceRoot>${project.build.testSourceDirectory}</compileSourceRoot>
-                <compileSourceRoot>${project.basedir}/../outbox-admin/src/test/java</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/../core/outbox-admin/src/test/java</compileSourceRoot>
               </compileSourceRoots>
               <testIncludes>
                 <testInclude>io/outboxcdc/monitor/**/*.java</testInclude>

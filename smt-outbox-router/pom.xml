@@ -166,7 +166,7 @@
             <configuration>
               <compileSourceRoots>
                 <compileSourceRoot>${project.build.sourceDirectory}</compileSourceRoot>
-                <compileSourceRoot>${project.basedir}/../outbox-sql/src/main/java</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/../core/outbox-sql/src/main/java</compileSourceRoot>
               </compileSourceRoots>
               <includes>
                 <include>io/outboxcdc/router/**/*.java</include>

@@ -127,7 +127,7 @@ final class PublicSurface {
 
     /** Codes are string literals, in the sources that use the checks' package. */
     private void addFindingCodes(Path home) throws IOException {
-        try (Stream<Path> modules = Files.list(home)) {
+        try (Stream<Path> modules = Stream.concat(Files.list(home), Files.list(home.resolve("core")))) {
             for (Path sources : modules.map(module -> module.resolve("src/main/java"))
                     .filter(Files::isDirectory)
                     .toList()) {
