@@ -1,6 +1,5 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.metric.ActionCounts;
 import io.outboxcdc.admin.internal.metric.ActionCounts.Outcome;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
@@ -36,20 +35,9 @@ public final class Actions {
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.actions");
     private static final Duration BETWEEN_HEARTBEATS = Duration.ofSeconds(30);
 
-    /** The slot states in which a restart would fail, or make a loss permanent. */
-    private static final Set<SlotState> KEEP_STOPPED = EnumSet.of(
-            SlotState.MISSING,
-            SlotState.LOST,
-            SlotState.OFFSET_AHEAD,
-            SlotState.OFFSET_GAP,
-            SlotState.PUBLICATION_BROKEN);
-
     /** The slot states in which the connector is connected, and may only lack something to confirm. */
     private static final Set<SlotState> IDLE =
             EnumSet.of(SlotState.OK, SlotState.CATCHING_UP, SlotState.STALLED_DOWNSTREAM);
-
-    /** The slot states in which a restart may help a task that reports RUNNING. */
-    private static final Set<SlotState> STUCK = EnumSet.of(SlotState.INACTIVE, SlotState.STALLED_DOWNSTREAM);
 
     private final Configuration.Actions settings;
     private final Sources sources;
@@ -57,6 +45,7 @@ public final class Actions {
     private final Map<String, Instant> heartbeats = new HashMap<>();
     private final Map<Outcome, Long> counts = new HashMap<>();
     private final Map<String, Long> restarts = new HashMap<>();
+    private final Map<ConnectorRef, Optional<String>> refusals = new HashMap<>();
     private final PendingReplayQueue pendingReplays = new PendingReplayQueue();
     private final SilentTasks silentTasks = new SilentTasks();
 
@@ -119,88 +108,51 @@ public final class Actions {
         boolean failed = facts.state().equals("FAILED") || !facts.failedTasks().isEmpty();
         Instant standstill = slot.observation().memory().progressed();
         boolean dead = silentTasks.seemsDead(now, slot, facts)
-                && databaseAnswers(slot)
+                && RestartRules.databaseAnswers(slot)
                 && !plan.readsElsewhere(facts.database());
         boolean urgent = EscalationPolicy.EMERGENCY.isReached(slot.measures().forecast());
         boolean stuck = !failed
                 && (dead || urgent)
-                && isStuck(slot, facts)
+                && RestartRules.isStuck(slot, facts)
                 && !plan.standstill().equals(Optional.of(standstill));
         plan = failed || stuck ? plan.failed(now) : facts.saysRunning() ? plan.healthy(now) : plan;
         Optional<Lsn> stored = slot.observation().storedOffset().flatMap(StoredOffset::farthest);
-        if (stored.isPresent() && isOfOtherWal(slot)) {
+        if (stored.isPresent() && RestartRules.isOfOtherWal(slot)) {
             plan = plan.seenAhead(stored.get());
         }
         // During an outage, a restart would fail and only increase the backoff. The monitor's own access to Kafka is
         // no evidence, because its address or login may be wrong.
-        boolean canComeUp = slot.observation().connectReadsKafka() && databaseAnswers(slot);
-        if (settings.restart() && ((failed && canComeUp) || stuck) && plan.isDue(now)) {
-            plan = plan.restarted(now);
-            if (KEEP_STOPPED.contains(slot.finding().state())) {
-                LOG.warn("{} is not restarted: {}", connector, slot.finding().cause());
-            } else if (stored.isPresent() && stored.equals(plan.ahead())) {
-                LOG.warn(
-                        "{} is not restarted: its stored offset {} is not from this"
-                                + " server's WAL, so it would skip all earlier events",
-                        connector,
-                        stored.get());
-            } else if (!isRetriable(facts)) {
-                LOG.warn("{} is not restarted, since a restart cannot fix this: {}", connector, cause(facts));
-            } else if (stuck) {
-                boolean done = perform(
-                        "restart",
-                        "restart connector " + connector + ", attempt " + plan.tries()
-                                + ", since it reports RUNNING but is not reading"
-                                + (urgent ? ", and slot loss or a full disk is near" : ""),
-                        () -> sources.cluster(connector.cluster()).restart(connector.name()));
-                // One restart per stall: another would only discard the task's progress.
-                plan = done ? plan.restartedFor(standstill) : plan;
-                restarts.merge(key, done ? 1L : 0L, Long::sum);
-            } else {
-                boolean done = perform(
-                        "restart",
-                        "restart the failed instances of connector " + connector + ", attempt " + plan.tries() + " ("
-                                + cause(facts) + ")",
-                        () -> sources.cluster(connector.cluster()).restartFailed(connector.name()));
-                restarts.merge(key, done ? 1L : 0L, Long::sum);
-            }
+        boolean canComeUp = slot.observation().connectReadsKafka() && RestartRules.databaseAnswers(slot);
+        Optional<String> refusal = failed || stuck ? RestartRules.refusal(slot, facts, plan) : Optional.empty();
+        if (settings.restart()) {
+            logOnce(connector, refusal);
+        }
+        if (refusal.isPresent()) {
+            plan = plan.refused();
+        } else if (settings.restart() && ((failed && canComeUp) || stuck) && plan.isDue(now)) {
+            String attempt = "connector " + connector + ", attempt " + (plan.tries() + 1);
+            boolean done = stuck
+                    ? perform(
+                            "restart",
+                            "restart " + attempt + ", since it reports RUNNING but is not reading"
+                                    + (urgent ? ", and slot loss or a full disk is near" : ""),
+                            () -> sources.cluster(connector.cluster()).restart(connector.name()))
+                    : perform(
+                            "restart",
+                            "restart the failed instances of " + attempt + " (" + RestartRules.cause(facts) + ")",
+                            () -> sources.cluster(connector.cluster()).restartFailed(connector.name()));
+            restarts.merge(key, done ? 1L : 0L, Long::sum);
+            plan = done ? plan.restarted(now) : plan.attempted(plan.recent());
+            // One restart per stall: another would only discard the task's progress.
+            plan = done && stuck ? plan.restartedFor(standstill) : plan;
         }
         plans.put(key, plan);
     }
 
-    /** Whether a restart may help. A task resumes by itself after a Kafka outage, and a restart would repeat long decoding. */
-    private static boolean isStuck(SlotStatus slot, ConnectorFacts facts) {
-        return STUCK.contains(slot.finding().state())
-                && !slot.observation().beingDecoded()
-                && slot.observation().otherSlot().isEmpty()
-                && facts.saysRunning()
-                && slot.observation().connectReadsKafka();
-    }
-
-    /** Whether the database reported its state and the end of its WAL, without which the offset cannot be checked. */
-    private static boolean databaseAnswers(SlotStatus slot) {
-        return slot.observation().server().value().isPresent()
-                && slot.observation().headAfterOffset().isPresent();
-    }
-
-    /** Whether the connector's offset is past the end of the primary's WAL. False on a standby, which may merely lag. */
-    private static boolean isOfOtherWal(SlotStatus slot) {
-        return slot.finding().state() == SlotState.OFFSET_AHEAD
-                && slot.observation()
-                        .server()
-                        .value()
-                        .filter(server -> !server.inRecovery())
-                        .isPresent();
-    }
-
-    private static boolean isRetriable(ConnectorFacts facts) {
-        return facts.failedTasks().stream()
-                .flatMap(task -> task.failure().stream())
-                .allMatch(TaskFailure::retriable);
-    }
-
-    private static String cause(ConnectorFacts facts) {
-        return facts.firstFailure().map(TaskFailure::cause).orElse("no cause is given");
+    private void logOnce(ConnectorRef connector, Optional<String> refusal) {
+        if (!refusal.equals(refusals.put(connector, refusal))) {
+            refusal.ifPresent(reason -> LOG.warn("{} is not restarted{}", connector, reason));
+        }
     }
 
     /** Stops a connector whose slot is gone, if it is known to have read that slot on this primary. */

@@ -89,11 +89,22 @@ public record RestartPlan(
                 && Duration.between(failedSince.get(), now).compareTo(pause) >= 0;
     }
 
-    /** The plan after a restart was asked for. */
+    /** The plan while a restart would be useless or unsafe. The pause begins once it no longer is. */
+    RestartPlan refused() {
+        return new RestartPlan(tries, Optional.empty(), healthySince, recent, standstill, ahead, database, source);
+    }
+
+    /** The plan after Kafka Connect accepted a restart. */
     RestartPlan restarted(Instant now) {
         List<Instant> all = new ArrayList<>(recentAt(now));
         all.add(now);
-        return new RestartPlan(tries + 1, Optional.empty(), Optional.empty(), all, standstill, ahead, database, source);
+        return attempted(all);
+    }
+
+    /** The plan after a restart was requested. The pause grows even if the request failed. */
+    RestartPlan attempted(List<Instant> accepted) {
+        return new RestartPlan(
+                tries + 1, Optional.empty(), Optional.empty(), accepted, standstill, ahead, database, source);
     }
 
     /** The plan after a restart for a stall that began at this time. */

@@ -166,6 +166,23 @@ class ActionsTest {
 
         assertThat(restarts).hasValue(2);
         assertThat(counted()).isEqualTo(1);
+        assertThat(actions.counts(NOW).restartsRecently()).containsEntry("main/outbox", 1L);
+    }
+
+    @Test
+    void refusedRestartsNeitherDelayTheNextOneNorCountAsRepeatedFailures() {
+        Observation failed = healthy().taskFailure("reset").build();
+        for (int second = 0; second <= 45; second += 5) {
+            see(NOW.plusSeconds(second), SlotState.MISSING, failed);
+        }
+        see(NOW.plusSeconds(50), SlotState.OK, healthy().build());
+
+        see(NOW.plusSeconds(60), failed);
+        assertThat(restarts).hasValue(0);
+        see(NOW.plusSeconds(65), failed);
+
+        assertThat(restarts).hasValue(1);
+        assertThat(actions.counts(NOW.plusSeconds(65)).restartsRecently()).containsEntry("main/outbox", 1L);
     }
 
     private long counted() {

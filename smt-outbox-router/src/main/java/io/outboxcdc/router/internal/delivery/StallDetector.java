@@ -55,7 +55,8 @@ final class StallDetector {
             return Optional.of(new DeliveryException(
                     TaskCode.TOPIC_MISSING,
                     "Cannot write to " + missing + ": the topic does not exist."
-                            + " Restart the task; without topic.creation.* settings, create the topic first."));
+                            + " Restart the task; without topic.creation.* settings, create the topic first."
+                            + " Then run outboxctl slot recover to replay the events that it contained."));
         }
         List<String> unanswered =
                 persisting(unansweredFor, health.available() ? stalled : Set.of(), CHECKS_WHILE_AVAILABLE);

@@ -13,8 +13,10 @@ import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.admin.internal.state.StateFinding;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.sql.internal.task.TaskCode;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -28,6 +30,11 @@ import static io.outboxcdc.admin.internal.health.Health.UNKNOWN;
 /** One stage on an event's way. A fault is attributed to the stage that causes it. */
 public record Stage(String name, Health health, String detail) {
     private static final int RELAY_LATE_SECONDS = 60;
+    private static final Map<TaskCode, String> TOPIC_FAILURES = Map.of(
+            TaskCode.TOPIC_MISSING, "a topic was deleted",
+            TaskCode.TOPIC_STALLED, "a topic acknowledges no writes",
+            TaskCode.RECORD_REFUSED, "a topic refuses a record",
+            TaskCode.RECORD_TOO_LARGE_FOR_KAFKA, "a record exceeds its topic's size limit");
 
     public static Stage database(Reading<ServerFacts> server) {
         return server.value()
@@ -136,6 +143,7 @@ public record Stage(String name, Health health, String detail) {
         }
         return sample.kafka()
                 .flatMap(Reading::reason)
+                .or(() -> topicFailure(sample))
                 .map(reason -> new Stage("Topics", FAILING, reason))
                 .or(() -> deadLetters
                         .map(count -> counted("Topics", count, "unresolved dead letter"))
@@ -143,6 +151,13 @@ public record Stage(String name, Health health, String detail) {
                                 ? new Stage(stage.name, HEALTHY, stage.detail + " in the default topic")
                                 : stage))
                 .orElse(new Stage("Topics", NOT_MONITORED, "no Kafka brokers"));
+    }
+
+    private static Optional<String> topicFailure(Observation sample) {
+        return sample.connectorFacts()
+                .flatMap(ConnectorFacts::firstFailure)
+                .flatMap(failure -> TaskCode.of(failure.cause()))
+                .map(TOPIC_FAILURES::get);
     }
 
     public static Stage consumers(Reading<Long> parked, List<GroupLag> lags) {

@@ -86,9 +86,7 @@ public enum Metric {
     CONNECTOR_FAILED_TASKS(Of.CONNECTOR, "Tasks in state FAILED"),
     CONNECTOR_RUNNING_TASKS(Of.CONNECTOR, "Tasks in state RUNNING"),
     CONNECTOR_RESTARTS(Kind.COUNTER, Of.CONNECTOR, "Restarts requested by the monitor and accepted by Kafka Connect"),
-    CONNECTOR_RESTARTS_RECENTLY(
-            Of.CONNECTOR,
-            "Restarts by the monitor in the last 15 minutes, including those skipped for non-retriable failures"),
+    CONNECTOR_RESTARTS_RECENTLY(Of.CONNECTOR, "Restarts by the monitor in the last 15 minutes"),
 
     CONSUMER_LAG_RECORDS(Of.GROUP, "Consumer group lag on the topic; up to 1 per partition when caught up"),
 

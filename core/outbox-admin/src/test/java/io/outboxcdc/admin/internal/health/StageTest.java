@@ -25,6 +25,10 @@ class StageTest {
         assertThat(failing(healthy().connector("PAUSED", "PAUSED").build())).containsExactly("Connector");
         assertThat(failing(healthy().inactive().build())).containsExactly("Connector");
         assertThat(failing(healthy().inactive().kafkaDown().build())).containsExactly("Topics");
+        assertThat(failing(healthy().taskFailure("TOPIC_MISSING: gone").build()))
+                .containsExactly("Connector", "Topics");
+        assertThat(failing(healthy().taskFailure("STREAM_FAILED: reset").build()))
+                .containsExactly("Connector");
     }
 
     @Test

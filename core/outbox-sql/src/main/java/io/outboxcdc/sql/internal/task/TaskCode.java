@@ -27,7 +27,7 @@ public enum TaskCode {
     RECORD_REFUSED(Duration.ZERO, "Relax the topic's timestamp or compaction settings."),
     TOPIC_MISSING(
             Duration.ofSeconds(15),
-            "A restart recreates the topic. [Replay](find-and-replay-events.md#replay-events) what it contained."),
+            "A restart recreates the topic. Then run [`outboxctl slot recover`](recover-a-slot.md) to replay its events."),
     TOPIC_STALLED(Duration.ofSeconds(40), "Check the topic's partitions, `min.insync.replicas` and quotas."),
     STREAM_FAILED(Duration.ofSeconds(45), "Fix the SQL error in the message."),
     ROW_NOT_KEPT(Duration.ofSeconds(50), "Let the connector open another database connection."),

@@ -1,0 +1,79 @@
+package io.outboxcdc.monitor.act;
+
+import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.sample.SlotStatus;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** Whether restarting a task is safe, and whether it can help. */
+final class RestartRules {
+
+    /** The slot states in which a restart would fail, or make a loss permanent. */
+    private static final Set<SlotState> KEEP_STOPPED = EnumSet.of(
+            SlotState.MISSING,
+            SlotState.LOST,
+            SlotState.OFFSET_AHEAD,
+            SlotState.OFFSET_GAP,
+            SlotState.PUBLICATION_BROKEN);
+
+    /** The slot states in which a restart may help a task that reports RUNNING. */
+    private static final Set<SlotState> STUCK = EnumSet.of(SlotState.INACTIVE, SlotState.STALLED_DOWNSTREAM);
+
+    private RestartRules() {}
+
+    /** Why the task must not be restarted, as the end of a sentence. */
+    static Optional<String> refusal(SlotStatus slot, ConnectorFacts facts, RestartPlan plan) {
+        if (KEEP_STOPPED.contains(slot.finding().state())) {
+            return Optional.of(": its slot is " + slot.finding().state());
+        }
+        Optional<Lsn> stored = slot.observation().storedOffset().flatMap(StoredOffset::farthest);
+        if (stored.isPresent() && stored.equals(plan.ahead())) {
+            return Optional.of(": its stored offset " + stored.get()
+                    + " is not from this server's WAL, so it would skip all earlier events");
+        }
+        return isRetriable(facts)
+                ? Optional.empty()
+                : Optional.of(", since a restart cannot fix this: " + cause(facts));
+    }
+
+    /** Whether a restart may help. A task resumes by itself after a Kafka outage, and a restart would repeat long decoding. */
+    static boolean isStuck(SlotStatus slot, ConnectorFacts facts) {
+        return STUCK.contains(slot.finding().state())
+                && !slot.observation().beingDecoded()
+                && slot.observation().otherSlot().isEmpty()
+                && facts.saysRunning()
+                && slot.observation().connectReadsKafka();
+    }
+
+    /** Whether the database reported its state and the end of its WAL, without which the offset cannot be checked. */
+    static boolean databaseAnswers(SlotStatus slot) {
+        return slot.observation().server().value().isPresent()
+                && slot.observation().headAfterOffset().isPresent();
+    }
+
+    /** Whether the connector's offset is past the end of the primary's WAL. False on a standby, which may merely lag. */
+    static boolean isOfOtherWal(SlotStatus slot) {
+        return slot.finding().state() == SlotState.OFFSET_AHEAD
+                && slot.observation()
+                        .server()
+                        .value()
+                        .filter(server -> !server.inRecovery())
+                        .isPresent();
+    }
+
+    private static boolean isRetriable(ConnectorFacts facts) {
+        return facts.failedTasks().stream()
+                .flatMap(task -> task.failure().stream())
+                .allMatch(TaskFailure::retriable);
+    }
+
+    static String cause(ConnectorFacts facts) {
+        return facts.firstFailure().map(TaskFailure::cause).orElse("no cause is given");
+    }
+}
