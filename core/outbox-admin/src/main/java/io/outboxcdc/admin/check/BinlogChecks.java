@@ -18,7 +18,7 @@ final class BinlogChecks {
             out.warn(
                     "converters",
                     "no BinlogReconnectGuard in converters: a pause, an outage or a decoding error can lose events",
-                    COPY);
+                    "The guard needs Debezium 3.3 or later. " + COPY);
         }
         for (Router router : pipeline.routers()) {
             if (pipeline.takesSnapshot() && router.dropsSnapshot()) {

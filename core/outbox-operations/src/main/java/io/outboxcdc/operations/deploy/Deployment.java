@@ -109,7 +109,12 @@ public final class Deployment {
                 all.values().stream().map(ConnectorFacts::forChecks).toList(),
                 () -> connectReader.usesExactlyOnce(Pipeline.of(meant)),
                 problems);
-        problems.addAll(Checks.run(Pipeline.of(meant), facts));
+        Pipeline pipeline = Pipeline.of(meant);
+        List<Finding> checked = Checks.run(pipeline, facts);
+        problems.addAll(
+                pipeline.readsBinlog()
+                        ? BinlogGuardReview.adapt(checked, pipeline.settings(), connect.get("/connector-plugins"))
+                        : checked);
         if (facts.database().isPresent()) {
             request.database().ifPresent(address -> problems.addAll(SchemaCheck.run(connect, address, meant)));
             // The offset may be another pipeline's, and then advice to delete it would do harm.
