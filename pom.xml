@@ -26,8 +26,8 @@
   </developers>
 
   <modules>
-    <module>smt-outbox-router</module>
     <module>core/outbox-sql</module>
+    <module>smt-outbox-router</module>
     <module>outbox-client</module>
     <module>outbox-spring-boot-starter</module>
     <module>outbox-spring-boot-test</module>
@@ -56,7 +56,7 @@
     <former.version>0.1.0-SNAPSHOT</former.version>
     <former.names>${maven.multiModuleProjectDirectory}/dev/former-names.xml</former.names>
 
-    <!-- What users run: Debezium 3.7 builds on Kafka 4.3.1, which brings slf4j 1.7 and Jackson 2.21. -->
+    <!-- What users run. Kafka determines the versions of slf4j and Jackson. -->
     <debezium.version>3.7.1.Final</debezium.version>
     <!-- The minor version before it, from which a test upgrades. -->
     <debezium-earlier.version>3.6.4.Final</debezium-earlier.version>

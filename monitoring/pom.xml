@@ -102,6 +102,13 @@
     </dependency>
 
     <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-admin</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
@@ -138,26 +145,6 @@
       </resource>
     </resources>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- SampleBuilder is shared as source, because -Dmaven.test.skip builds no test jar. -->
-            <id>default-testCompile</id>
-            <configuration>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.build.testSourceDirectory}</compileSourceRoot>
-                <compileSourceRoot>${project.basedir}/../core/outbox-admin/src/test/java</compileSourceRoot>
-              </compileSourceRoots>
-              <testIncludes>
-                <testInclude>io/outboxcdc/monitor/**/*.java</testInclude>
-                <testInclude>**/SampleBuilder.java</testInclude>
-              </testIncludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>

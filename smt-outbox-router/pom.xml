@@ -25,6 +25,12 @@
 
   <dependencies>
     <dependency>
+      <!-- Optional, because the jar contains the one package that the router uses. -->
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-sql</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connect-plugins</artifactId>
       <scope>provided</scope>
@@ -158,26 +164,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Code shared with the tools is compiled in, so that the plugin stays one jar and builds without other modules. -->
-            <id>default-compile</id>
-            <configuration>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.build.sourceDirectory}</compileSourceRoot>
-                <compileSourceRoot>${project.basedir}/../core/outbox-sql/src/main/java</compileSourceRoot>
-              </compileSourceRoots>
-              <includes>
-                <include>io/outboxcdc/router/**/*.java</include>
-                <include>io/outboxcdc/sql/internal/task/**/*.java</include>
-              </includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
       <plugin>
@@ -251,6 +237,38 @@
                   <version>${jmx-exporter.version}</version>
                 </artifactItem>
               </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Keeps the router one jar. It runs before the assembly plugin, which packs that jar. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>shared-classes</id>
+            <phase>package</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <filters>
+                <filter>
+                  <artifact>io.outboxcdc:outbox-sql</artifact>
+                  <includes>
+                    <include>io/outboxcdc/sql/internal/task/**</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <!-- An incremental build shades the previous build's jar, whose copies would win. -->
+                  <artifact>io.outboxcdc:smt-outbox-router</artifact>
+                  <excludes>
+                    <exclude>io/outboxcdc/sql/**</exclude>
+                  </excludes>
+                </filter>
+              </filters>
             </configuration>
           </execution>
         </executions>

@@ -25,6 +25,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- For mvn test, which stops before the router is shaded. -->
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-sql</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connector-postgres</artifactId>
       <scope>test</scope>

@@ -1,5 +1,6 @@
 package io.outboxcdc.it;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -28,21 +29,10 @@ class DocumentedCodeTest {
         }
     }
 
-    /** What would break: the first command that a newcomer copies, since nothing of the project is in a repository yet. */
-    @ParameterizedTest
-    @MethodSource("pages")
-    void whereOneModuleIsBuiltThoseThatItNeedsAreToo(Path page) throws IOException {
-        List<MatchResult> builds = Pattern.compile("(?m)^\\s*mvn .*package -pl (\\S+)(?! -am)$")
-                .matcher(Files.readString(page))
-                .results()
-                .toList();
-        for (MatchResult build : builds) {
-            // The parent alone.
-            assertThat(Files.readString(HOME.resolve(build.group(1)).resolve("pom.xml"))
-                            .split("<groupId>io.outboxcdc</groupId>"))
-                    .as("%s: %s needs -am", page, build.group())
-                    .hasSize(2);
-        }
+    /** What would break: the documented builds of one module, since nothing of the project is in a repository yet. */
+    @Test
+    void whereOneModuleIsBuiltThoseThatItNeedsAreToo() throws IOException {
+        assertThat(Files.readAllLines(HOME.resolve(".mvn/maven.config"))).contains("--also-make");
     }
 
     @ParameterizedTest

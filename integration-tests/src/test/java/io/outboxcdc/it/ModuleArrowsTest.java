@@ -104,7 +104,7 @@ class ModuleArrowsTest {
                 .resideInAPackage(shared)
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(shared, "java..", "org.jspecify.annotations.."))
-                .because("it is compiled into the plugin's jar without the rest of its module")
+                .because("it is shaded into the plugin's jar without the rest of its module")
                 .check(OURS);
     }
 
