@@ -48,6 +48,8 @@ class DefectiveBrokerIT {
             assertThat(Files.readString(worker.log())).contains(CODE);
             write(outbox, 1, 100);
 
+            assertADeclaredFixStopsTheWarning(stack, home);
+
             // The connector's configuration alone changes nothing.
             assertThat(run(stack, "deploy", home + "/connector-configs/outbox-connector-at-least-once.json"))
                     .contains(CODE);
@@ -73,6 +75,22 @@ class DefectiveBrokerIT {
             stack.kafkaProcess().start();
             assertDelivered(stack, 10_100);
         }
+    }
+
+    private static void assertADeclaredFixStopsTheWarning(LocalStack stack, Path home) throws Exception {
+        Path declared = Files.writeString(
+                home.resolve("declared.json"),
+                ConnectorVariant.named("outbox")
+                        .with("fixed.broker.version", "4.4.1")
+                        .json());
+        int logged = Files.readString(stack.connectProcess().log()).length();
+
+        String output = run(stack, "deploy", declared.toString()) + run(stack, "status") + run(stack, "doctor");
+
+        assertThat(output).doesNotContain(CODE);
+        assertThat(Files.readString(stack.connectProcess().log()).substring(logged))
+                .contains("fixed.broker.version = 4.4.1")
+                .doesNotContain(CODE);
     }
 
     private static void installBroker(Path home, String version) throws IOException, InterruptedException {

@@ -2,6 +2,7 @@ package io.outboxcdc.admin.check;
 
 import io.outboxcdc.admin.kafka.KafkaCluster;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.sql.internal.task.MarkerDefect;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -70,17 +71,17 @@ final class KafkaChecks {
                                     : "Use io.outboxcdc.router.OutboxConnector with its delivery guard, transaction.version=1, or "
                                             + atLeastOnce);
         }
-        if (kafka.mayLoseTransactionMarkers() && kafka.exactlyOnceWorkers().orElse(true)) {
+        String fixedRelease = pipeline.settings().text(MarkerDefect.OPTION).orElse("");
+        if (kafka.mayLoseTransactionMarkers()
+                && !MarkerDefect.isFixed(kafka.metadataLevel(), fixedRelease)
+                && kafka.exactlyOnceWorkers().orElse(true)) {
             boolean transactional = kafka.exactlyOnceWorkers().isPresent() || pipeline.requiresExactlyOnce();
             out.add(
                     transactional ? Finding.Level.WARNING : Finding.Level.INFO,
                     "KAFKA_20734",
-                    "the brokers run Kafka 4.3 or 4.4, and the workers " + (transactional ? "use" : "may use")
-                            + " exactly-once: up to 4.3.2 and 4.4.0, a partition"
-                            + " without a leader misses its transaction marker, which blocks, loses or duplicates events",
-                    "Run a release that fixes KAFKA-20734, or a new 4.2 cluster. Otherwise deploy the at-least-once configuration, then restart"
-                            + " every worker with exactly.once.source.support=disabled and isolation.level=read_committed;"
-                            + " see docs/concepts/guarantees.md#switch-to-at-least-once.");
+                    "the brokers run Kafka " + MarkerDefect.minorVersion(kafka.metadataLevel()) + ", and the workers "
+                            + (transactional ? "use" : "may use") + " exactly-once: " + MarkerDefect.EFFECT,
+                    MarkerDefect.REMEDY);
         }
     }
 

@@ -2,6 +2,7 @@ package io.outboxcdc.admin.kafka;
 
 import io.outboxcdc.admin.model.ConnectorSettings;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.sql.internal.task.MarkerDefect;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -26,11 +27,6 @@ public record KafkaCluster(
         Map<String, Topic> topics,
         Optional<Boolean> exactlyOnceWorkers) {
 
-    /** The metadata level of Kafka 4.3. Brokers do not report their release, only the metadata levels that they support. */
-    private static final int METADATA_4_3 = 30;
-
-    private static final int METADATA_4_4 = 33;
-
     private static final Map<String, String> BROKER_NAMES = Map.of(
             "max.message.bytes", "message.max.bytes",
             "min.insync.replicas", "min.insync.replicas",
@@ -49,7 +45,7 @@ public record KafkaCluster(
 
     /** Whether the brokers are of a release line that has KAFKA-20734. */
     public boolean mayLoseTransactionMarkers() {
-        return metadataLevel >= METADATA_4_3 && metadataLevel <= METADATA_4_4;
+        return MarkerDefect.isPossible(metadataLevel);
     }
 
     /** Adds the workers' delivery mode. {@code exactlyOnce} is called only if a check depends on it. */

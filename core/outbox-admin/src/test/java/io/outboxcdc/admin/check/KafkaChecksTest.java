@@ -40,6 +40,14 @@ class KafkaChecksTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"30, 4.3.3, 0", "33, 4.4.1, 0", "33, 4.4.0-vendor.2, 0", "33, 4.3.3, 1", "30, 4.3.2, 1", "30, yes, 1"})
+    void aDeclaredFixCountsOnlyForTheMinorVersionThatTheBrokersRun(int level, String release, int warnings) {
+        metadata = level;
+
+        assertThat(findings("fixed.broker.version=" + release)).hasSize(warnings);
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, [WARNING]", "false, []", ", [INFO]"})
     void theWorkersDecideWhetherAnAtLeastOnceConfigurationAvoidsThat(Boolean exactlyOnce, String severities) {
         metadata = 33;

@@ -104,7 +104,7 @@ public final class DeliveryGuard {
             Optional<String> offsetsTopic = worker.transactionalOffsetsTopic();
             guard = new DeliveryGuard(worker.producer(), worker.producerConfig(), settings, offsetsTopic, disabled);
             OF_WORKER.add(guard);
-            guard.watch(offsetsTopic);
+            guard.watch(offsetsTopic, GuardOption.fixedBrokerVersion(settings));
             OutputLimits limits = new OutputLimits(
                     // The producer rejects a record that exceeds either of these limits.
                     (int) Math.min(
@@ -202,10 +202,10 @@ public final class DeliveryGuard {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // close() cancels it
-    private void watch(Optional<String> offsetsTopic) {
+    private void watch(Optional<String> offsetsTopic, String fixedBrokerVersion) {
         offsetsTopic.ifPresent(topic -> watchdog.execute(() -> OffsetsCompaction.enable(admin, topic)));
         if (transactional) {
-            watchdog.execute(() -> BrokerDefects.warn(admin));
+            watchdog.execute(() -> BrokerDefects.warn(admin, fixedBrokerVersion));
             watchdog.scheduleWithFixedDelay(() -> producer.turns().readCluster(admin), 0, 5, TimeUnit.MINUTES);
         } else {
             watchdog.scheduleWithFixedDelay(

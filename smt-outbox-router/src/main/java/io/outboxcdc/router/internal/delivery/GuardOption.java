@@ -1,8 +1,10 @@
 package io.outboxcdc.router.internal.delivery;
 
 import io.outboxcdc.router.internal.output.OutputLimits;
+import io.outboxcdc.sql.internal.task.MarkerDefect;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
 
 import java.time.Duration;
 import java.util.Map;
@@ -38,7 +40,26 @@ public final class GuardOption {
                         ConfigDef.Range.atLeast(0),
                         ConfigDef.Importance.LOW,
                         "How long the task retries a read-only server, a slot that is in use or a refused login before it fails."
-                                + " With 0, it retries without a limit, as it always does for an unreachable server.");
+                                + " With 0, it retries without a limit, as it always does for an unreachable server.")
+                .define(
+                        MarkerDefect.OPTION,
+                        ConfigDef.Type.STRING,
+                        "",
+                        GuardOption::requireFixedRelease,
+                        ConfigDef.Importance.LOW,
+                        "The brokers' release, if it fixes KAFKA-20734. The warning about that defect then stops.");
+    }
+
+    private static void requireFixedRelease(String option, Object value) {
+        if (value instanceof String release && !release.isEmpty()) {
+            MarkerDefect.objection(release).ifPresent(objection -> {
+                throw new ConfigException(option, release, objection);
+            });
+        }
+    }
+
+    static String fixedBrokerVersion(Map<String, String> settings) {
+        return Objects.toString(settings.get(MarkerDefect.OPTION), "");
     }
 
     public static Duration waitLimit(Map<String, String> settings) {
