@@ -57,9 +57,9 @@
     <former.names>${maven.multiModuleProjectDirectory}/dev/former-names.xml</former.names>
 
     <!-- What users run. Kafka determines the versions of slf4j and Jackson. -->
-    <debezium.version>3.7.1.Final</debezium.version>
+    <debezium.version>3.8.0.Final</debezium.version>
     <!-- The minor version before it, from which a test upgrades. -->
-    <debezium-earlier.version>3.6.4.Final</debezium-earlier.version>
+    <debezium-earlier.version>3.7.1.Final</debezium-earlier.version>
     <kafka.version>4.3.1</kafka.version>
     <!-- The last minor version whose brokers end every transaction: docs/concepts/design-choices.md#kafka-transactions. -->
     <kafka-broker.version>4.2.2</kafka-broker.version>

@@ -18,7 +18,7 @@
     <sbom.skip>false</sbom.skip>
     <sbom.folder>${project.basedir}/../../smt-outbox-router/target</sbom.folder>
     <!-- The driver that Debezium packs; SbomIT compares all of this with the archives. -->
-    <postgresql.driver.version>42.7.13</postgresql.driver.version>
+    <postgresql.driver.version>42.7.15</postgresql.driver.version>
   </properties>
 
   <dependencies>

@@ -36,7 +36,7 @@ final class DebeziumSupport {
 
     static ConnectException unsupported(String defect) {
         return new ConnectException(TaskCode.CONTINUITY_UNCHECKED.message(
-                ("OutboxConnector does not support Debezium %s, which %s. Install Debezium 3.2 to 3.7, or set"
+                ("OutboxConnector does not support Debezium %s, which %s. Install Debezium 3.2 to 3.8, or set"
                                 + " connector.class to %s; OutboxRouter works with either class.")
                         .formatted(Module.version(), defect, PostgresConnector.class.getName())));
     }

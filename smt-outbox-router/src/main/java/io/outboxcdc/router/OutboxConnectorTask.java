@@ -251,7 +251,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         try {
             return continuity.undelivered(tuning.isPresent() ? tuning.get().poll() : super.doPoll());
         } catch (RuntimeException e) {
-            throw errors.classify(e);
+            throw errors.classify(StreamErrors.retriableIfNotReady(e));
         }
     }
 }

@@ -1,6 +1,8 @@
 package io.outboxcdc.router;
 
 import io.debezium.config.Configuration;
+import io.debezium.config.Field;
+import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +35,24 @@ class OutboxConnectorTest {
                 .isEqualTo(stored.asMap())
                 .containsEntry("converters", "own,outboxDroppedTypes")
                 .containsKey("sourceinfo.struct.maker");
+    }
+
+    @Test
+    void debeziumMayNotConfirmTheSlotByItselfWhenTheDatabaseStops() {
+        Field drain = PostgresConnectorConfig.DATABASE_SHUTDOWN_DRAIN_TIMEOUT_MS;
+
+        Configuration effective = TaskExtensions.addTo(Configuration.from(Map.of(drain.name(), "30000")));
+
+        assertThat(effective.getLong(drain)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4.3.3, 0", "' 4.4.1 ', 0", "4.4.0.vendor-7, 0", "'', 0", "4.4.0, 1", "4.4, 1", "true, 1"})
+    void validatesTheFixedBrokerVersion(String value, int errors) {
+        assertThat(connector.validate(Map.of("fixed.broker.version", value)).configValues())
+                .filteredOn(option -> option.name().equals("fixed.broker.version"))
+                .singleElement()
+                .satisfies(option -> assertThat(option.errorMessages()).hasSize(errors));
     }
 
     @ParameterizedTest

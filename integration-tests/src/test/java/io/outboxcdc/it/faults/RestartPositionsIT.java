@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -96,7 +97,7 @@ class RestartPositionsIT extends PipelineTrials {
         try (EventReader reader = EventReader.start(
                 stack.stack().bootstrapServers(), event -> event.id().ifPresent(arrived::add))) {
             assertThat(reader.awaitCaughtUp(SOON)).isTrue();
-            for (int index = stride / 2; index < places.size() - 2; index += stride) {
+            for (int index : chosen(places, stride)) {
                 StreamPlace place = places.get(index);
                 putTo(place);
                 arrived.clear();
@@ -112,6 +113,19 @@ class RestartPositionsIT extends PipelineTrials {
             }
         }
         softly.assertAll();
+    }
+
+    /** Every sample includes the message after a COPY, and its neighbors. */
+    private static int[] chosen(List<StreamPlace> places, int stride) {
+        int message = IntStream.range(0, places.size())
+                .filter(index -> "MESSAGE".equals(places.get(index).offset().get("messageType")))
+                .filter(index ->
+                        Long.valueOf(3).equals(places.get(index).offset().get("lsn_events_processed")))
+                .findFirst()
+                .orElseThrow();
+        return IntStream.range(0, places.size() - 2)
+                .filter(index -> index % stride == stride / 2 || Math.abs(index - message) <= 1)
+                .toArray();
     }
 
     /** The places are worked out, and would prove nothing if a real offset looked otherwise. */
@@ -149,6 +163,7 @@ class RestartPositionsIT extends PipelineTrials {
                 Connection two = stack.open();
                 Connection three = stack.open()) {
             writeARowDirectlyBehindACommit(one, two);
+            writeAMessageAndARowAfterACopy(one);
             writeAtRandom(List.of(one, two, three), new Random(7));
             FaultStack.insert(one, "order", "last", 1);
             one.commit();
@@ -164,14 +179,26 @@ class RestartPositionsIT extends PipelineTrials {
         early.commit();
         FaultStack.insert(late, "order", "late", 1);
         message(late, true);
+        copyThreeRows(late);
+        late.commit();
+    }
+
+    /** The copied rows share one LSN, and the offsets of the message and of the next row inherit their count. */
+    private static void writeAMessageAndARowAfterACopy(Connection writer) throws SQLException, IOException {
+        copyThreeRows(writer);
+        message(writer, true);
+        FaultStack.insert(writer, "order", "after", 1);
+        writer.commit();
+    }
+
+    private static void copyThreeRows(Connection writer) throws SQLException, IOException {
         String rows = "%s,order,late,Changed,{}\n%s,order,late,Changed,{}\n%s,order,late,Changed,{}\n"
                 .formatted(UUID.randomUUID(), UUID.randomUUID(), UUID.randomUUID());
-        late.unwrap(PGConnection.class)
+        writer.unwrap(PGConnection.class)
                 .getCopyAPI()
                 .copyIn(
                         "COPY outbox (id, aggregate_type, aggregate_id, event_type, payload) FROM STDIN (FORMAT csv)",
                         new StringReader(rows));
-        late.commit();
     }
 
     /** Each step inserts a row, commits or sends a heartbeat's message, in one of several transactions that are open. */

@@ -1,11 +1,13 @@
 package io.outboxcdc.router.internal.delivery;
 
 import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -71,6 +73,21 @@ public final class StreamErrors {
     /** To be called when the stream has yielded a new change. */
     public void progressed() {
         state = "";
+    }
+
+    /**
+     * Restores the retry of SQLSTATE 55000, which Debezium 3.8 treats as final. A standby and a closed database recover from it, and the
+     * continuity check of the next start names what is wrong with a slot.
+     */
+    public static RuntimeException retriableIfNotReady(RuntimeException error) {
+        // Debezium's error handler wraps what it does not retry in a plain ConnectException.
+        boolean notReady = error.getClass() == ConnectException.class
+                && Stream.<Throwable>iterate(error, Objects::nonNull, Throwable::getCause)
+                        .limit(MAX_CAUSES)
+                        .anyMatch(cause -> cause instanceof SQLException sql && "55000".equals(sql.getSQLState()));
+        return notReady
+                ? new RetriableException("The database or the slot is not ready for streaming.", error.getCause())
+                : error;
     }
 
     /** Returns the exception to throw: the given one, or one that fails the task with the cause. */

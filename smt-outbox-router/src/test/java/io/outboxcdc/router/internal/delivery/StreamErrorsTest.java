@@ -1,5 +1,12 @@
 package io.outboxcdc.router.internal.delivery;
 
+import io.debezium.config.Configuration;
+import io.debezium.connector.base.ChangeEventQueue;
+import io.debezium.connector.base.DefaultQueueProvider;
+import io.debezium.connector.postgresql.PostgresConnectorConfig;
+import io.debezium.connector.postgresql.PostgresErrorHandler;
+import io.debezium.pipeline.DataChangeEvent;
+import io.debezium.util.LoggingContext;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -12,8 +19,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchRuntimeException;
 
 class StreamErrorsTest {
 
@@ -106,6 +115,30 @@ class StreamErrorsTest {
         assertThat(outcomes.get(99))
                 .isInstanceOf(fails ? DeliveryException.class : RetriableException.class)
                 .hasMessageStartingWith(code + ": Waiting.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"55000, true", "57P01, true", "28P01, false"})
+    void debeziumsErrorHandlerDoesNotEndTheRetriesOfAServerThatIsNotReady(String state, boolean retried) {
+        DefaultQueueProvider<DataChangeEvent> records = new DefaultQueueProvider<>();
+        records.configure(Map.of());
+        ChangeEventQueue<DataChangeEvent> queue = new ChangeEventQueue.Builder<DataChangeEvent>()
+                .pollInterval(Duration.ofMillis(1))
+                .maxBatchSize(1)
+                .maxQueueSize(2)
+                .queueProvider(records)
+                .loggingContextSupplier(() -> LoggingContext.forConnector("postgres", "shop", "test"))
+                .build();
+        PostgresConnectorConfig config =
+                new PostgresConnectorConfig(Configuration.from(Map.of("topic.prefix", "shop")));
+        new PostgresErrorHandler(config, queue, null)
+                .setProducerThrowable(new SQLException("recovery is in progress", state));
+
+        RuntimeException thrown = catchRuntimeException(queue::poll);
+
+        assertThat(thrown).hasCauseInstanceOf(SQLException.class);
+        assertThat(errors.classify(StreamErrors.retriableIfNotReady(thrown)) instanceof RetriableException)
+                .isEqualTo(retried);
     }
 
     private RuntimeException repeat(String state, int times) {
