@@ -57,9 +57,16 @@ class RejectedRowsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, aggregate_type", "true, payload", "false, aggregate_type"})
-    void aDroppedEnumDoesNotBlockLaterRows(boolean ourConnector, String column) throws Exception {
-        ConnectorVariant connector = create("enum_" + ourConnector + "_" + column);
+    @CsvSource({
+        "true, aggregate_type, true, true",
+        "true, aggregate_type, false, false",
+        "true, payload, true, false",
+        "false, aggregate_type, true, true"
+    })
+    void aDroppedEnumDoesNotBlockLaterRows(boolean ourConnector, String column, boolean unknownTypes, boolean delivered)
+            throws Exception {
+        ConnectorVariant connector = create("enum_" + ourConnector + "_" + column + "_" + unknownTypes)
+                .with("include.unknown.datatypes", String.valueOf(unknownTypes));
         database.execute("ALTER TABLE " + name + " ALTER payload DROP DEFAULT");
         String migrate = "CREATE TYPE %1$s_%2$d AS ENUM ('Order', '{}');"
                 + " ALTER TABLE %1$s ALTER %3$s TYPE %1$s_%2$d USING %3$s::text::%1$s_%2$d";
@@ -78,7 +85,7 @@ class RejectedRowsIT {
                 "Order",
                 after);
 
-        if (column.equals("aggregate_type")) {
+        if (delivered) {
             assertThat(topics.idsOf(name + ".Order")).containsExactly(before, after);
         } else {
             assertThat(reason(before)).isEqualTo("COLUMN_UNDECODABLE");
