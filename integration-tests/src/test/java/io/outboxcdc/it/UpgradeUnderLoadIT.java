@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -30,8 +31,16 @@ class UpgradeUnderLoadIT {
     private static final String ORDERS = "outbox.event.order";
     private static final String LETTERS = "outbox.dead-letter";
 
+    private static final String FINDINGS =
+            "SELECT string_agg(concat_ws(' ', event_id, state, found_at), ',' ORDER BY event_id) FROM outbox_audit_event WHERE state IN ('missing', 'accepted')";
+    private static final String CHECKPOINTS =
+            "SELECT string_agg(concat_ws(' ', before_xid, taken_at, verified, unverified, missing, starts, ends), ',' ORDER BY before_xid) FROM outbox_audit_mark";
+
     @TempDir
     Path plugins;
+
+    @TempDir
+    Path folder;
 
     private LocalStack stack;
     private OutboxTable outbox;
@@ -47,6 +56,44 @@ class UpgradeUnderLoadIT {
 
     @Test
     @Tag("ci")
+    void holdsCheckpointsAndFindingsSurviveTogether() throws Exception {
+        start(ReleasedBuild.V0_4_0, "hold");
+        List<UUID> held = new ArrayList<>();
+        List<UUID> skipped = new ArrayList<>();
+        try (MonitorProcess monitor = auditor(ReleasedBuild.V0_4_0.home())) {
+            awaitDelivery();
+            awaitAudited();
+            held.addAll(List.of(writeLetter(), outbox.insert(OutboxRow.of("order"))));
+            skipped.addAll(List.of(writeUnpublished(), writeUnpublished()));
+            awaitAudited();
+            monitor.stop();
+        }
+        outbox.execute("UPDATE outbox_audit_event SET state = 'accepted' WHERE event_id = '" + skipped.get(1) + "'");
+        String findings = outbox.text(FINDINGS);
+        String checkpoints = outbox.text(CHECKPOINTS);
+        long verified = verifiedEvents();
+        assertThat(findings).contains(skipped.get(0) + " missing", skipped.get(1) + " accepted");
+
+        upgradeUnderLoad();
+
+        assertThat(outbox.text(CHECKPOINTS)).isEqualTo(checkpoints);
+        assertThat(outbox.text(FINDINGS)).isEqualTo(findings);
+        held.add(outbox.insert(OutboxRow.of("order")));
+        awaitWaiting(3);
+        assertThat(topics.idsOf(ORDERS)).isEmpty();
+        try (MonitorProcess monitor = auditor(TestHome.path())) {
+            awaitAudited();
+            assertThat(verifiedEvents())
+                    .as(monitor.log())
+                    .isGreaterThan(verified + topics.idsOf("outbox.event.load").size());
+            assertRedriveDelivers(held.get(0), held);
+            awaitAudited();
+            assertThat(outbox.text(FINDINGS)).isEqualTo(findings);
+            assertThat(run(3, "doctor")).contains("[EVENTS_MISSING]");
+        }
+    }
+
+    @Test
     void heldEventsStillWaitForTheirLetter() throws Exception {
         start(ReleasedBuild.V0_3_0, "hold");
         UUID letter = writeLetter();
@@ -120,6 +167,49 @@ class UpgradeUnderLoadIT {
         return letter;
     }
 
+    /** Skips the publication and its guard, which only the audit can notice. */
+    private UUID writeUnpublished() throws Exception {
+        UUID id = UUID.randomUUID();
+        outbox.execute("""
+                BEGIN;
+                SET LOCAL session_replication_role = replica;
+                ALTER PUBLICATION outbox SET (publish = 'update');
+                INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES ('%1$s', 'marker', '%1$s', '{}');
+                ALTER PUBLICATION outbox SET (publish = 'insert');
+                COMMIT""".formatted(id));
+        return id;
+    }
+
+    private MonitorProcess auditor(Path home) throws Exception {
+        outbox.execute("ALTER ROLE outbox_monitor PASSWORD '" + VerifyRun.PASSWORD + "'");
+        Path configuration = Files.write(
+                folder.resolve("monitor.properties"),
+                List.of(
+                        "http.port=0",
+                        "sample.interval=500ms",
+                        "databases=shop",
+                        "database.shop.jdbc.url=" + RelayStack.jdbcUrl(stack.postgres()),
+                        "database.shop.password=" + VerifyRun.PASSWORD,
+                        "database.shop.audit.enabled=on",
+                        "database.shop.audit.interval=1s",
+                        "database.shop.slots=outbox",
+                        "database.shop.slot.outbox.connector=main/outbox",
+                        "connect.clusters=main",
+                        "connect.main.url=" + stack.connectUrl(),
+                        "connect.main.kafka.bootstrap.servers=" + stack.bootstrapServers()));
+        return MonitorProcess.start(home, configuration, folder.resolve("monitor.log"));
+    }
+
+    private void awaitAudited() throws Exception {
+        String audited = "SELECT max(before_xid) > %s FROM outbox_audit_mark"
+                .formatted(outbox.text("SELECT pg_current_xact_id()"));
+        await().atMost(SOON).until(() -> outbox.text(audited), "t"::equals);
+    }
+
+    private long verifiedEvents() throws Exception {
+        return Long.parseLong(outbox.text("SELECT max(verified) FROM outbox_audit_mark"));
+    }
+
     private void awaitDelivery() throws Exception {
         topics.await("outbox.event.marker", outbox.insert(OutboxRow.of("marker")), SOON);
     }
@@ -129,7 +219,7 @@ class UpgradeUnderLoadIT {
                 .until(() -> outbox.text("SELECT count(*) FROM outbox_waiting"), String.valueOf(events)::equals);
     }
 
-    private void run(int exitCode, String line) throws Exception {
+    private String run(int exitCode, String line) throws Exception {
         Outboxctl run = Outboxctl.startWith(
                 Map.of(
                         "JDBC_URL",
@@ -140,5 +230,6 @@ class UpgradeUnderLoadIT {
                         stack.connectUrl().toString()),
                 line.split(" "));
         assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exitCode);
+        return run.output();
     }
 }
