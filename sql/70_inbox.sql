@@ -242,9 +242,9 @@ $ownership$;
 GRANT SELECT, INSERT ON public.inbox TO inbox_consumer;
 GRANT SELECT, INSERT, UPDATE, DELETE ON public.inbox_message TO inbox_consumer;
 GRANT SELECT, INSERT, UPDATE ON public.inbox_offset TO inbox_consumer;
--- Lets the monitor count parked messages. It goes to pg_monitor, because the outbox's monitor role may not exist on a
+-- Lets the monitor count and find parked messages. It goes to pg_monitor, because the outbox's monitor role may not exist on a
 -- consumer's server.
-GRANT SELECT (consumer, state) ON public.inbox_message TO pg_monitor;
+GRANT SELECT (consumer, message_id, state) ON public.inbox_message TO pg_monitor;
 
 COMMENT ON TABLE public.inbox_offset IS
     'Ranges of Kafka offsets claimed by each consumer, for detecting lost commits. Deleting a row makes its consumer reread.';

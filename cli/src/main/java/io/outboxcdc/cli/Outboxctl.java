@@ -1,6 +1,8 @@
 package io.outboxcdc.cli;
 
 import io.outboxcdc.cli.completion.CompletionCommand;
+import io.outboxcdc.cli.connector.ControlCommand;
+import io.outboxcdc.cli.connector.ListCommand;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.TerminalText;
@@ -8,6 +10,7 @@ import io.outboxcdc.cli.deadletters.DeadLettersCommand;
 import io.outboxcdc.cli.deploy.DeployCommand;
 import io.outboxcdc.cli.doctor.DoctorCommand;
 import io.outboxcdc.cli.find.FindCommand;
+import io.outboxcdc.cli.holds.HoldsCommand;
 import io.outboxcdc.cli.inbox.InboxCommand;
 import io.outboxcdc.cli.init.InitCommand;
 import io.outboxcdc.cli.maintain.MaintainCommand;
@@ -25,6 +28,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -63,7 +67,13 @@ import java.util.regex.Pattern;
             MaintainCommand.class,
             SlotCommand.class,
             DeadLettersCommand.class,
-            InboxCommand.class
+            InboxCommand.class,
+            HoldsCommand.class,
+            ListCommand.class,
+            ControlCommand.Pause.class,
+            ControlCommand.Stop.class,
+            ControlCommand.Resume.class,
+            ControlCommand.Restart.class
         })
 public final class Outboxctl {
 
@@ -115,6 +125,11 @@ public final class Outboxctl {
         CommandProvider.installed()
                 .flatMap(provider -> provider.commands().stream())
                 .forEach(root::addSubcommand);
+        root.getHelpSectionMap()
+                .put(
+                        UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING,
+                        help -> help.commandSpec().parent() == null ? "" : help.commandListHeading());
+        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
         return root.addSubcommand(CompletionCommand.class)
                 .addSubcommand(HelpCommand.class)
                 .setExecutionStrategy(Outboxctl::executeEscaped)

@@ -1,9 +1,11 @@
 package io.outboxcdc.cli;
 
 import com.sun.net.httpserver.HttpServer;
+import io.outboxcdc.cli.console.Interruption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -74,5 +77,31 @@ class OutboxctlTest {
         assertThat(Outboxctl.run(Map.of(), console, console, "slot", "recover", "--watch", option))
                 .isEqualTo(2);
         assertThat(errors.toString().lines().findFirst().orElseThrow()).contains(option.replaceAll("=.*", ""));
+    }
+
+    @Test
+    void everyCommandThatReportsTakesOutputJson() {
+        assertThat(leaves(Outboxctl.commandLine(Map.of(), new Interruption())))
+                .filteredOn(command -> command.getCommandSpec().findOption("--output") == null)
+                .map(CommandLine::getCommandName)
+                .containsOnly("init", "completion", "help");
+    }
+
+    @Test
+    void theHelpPutsEveryCommandUnderATask() {
+        String help = Outboxctl.commandLine(Map.of(), new Interruption()).getUsageMessage(CommandLine.Help.Ansi.OFF);
+
+        assertThat(help).containsSubsequence("Install:", "init", "Control:", "pause", "Repair:", "slot");
+        assertThat(help.substring(help.indexOf("Other:"))
+                        .lines()
+                        .filter(line -> line.matches("  \\w.*"))
+                        .map(line -> line.strip().split(" ", 2)[0]))
+                .containsExactly("completion", "help");
+    }
+
+    private static Stream<CommandLine> leaves(CommandLine command) {
+        return command.getSubcommands().isEmpty()
+                ? Stream.of(command)
+                : command.getSubcommands().values().stream().flatMap(OutboxctlTest::leaves);
     }
 }

@@ -82,7 +82,7 @@ class HealthCommandsIT extends OperatedPipeline {
     void aFrozenBrokerIsNamed() throws Exception {
         pipeline.stack().kafkaProcess().freeze();
         try {
-            assertThat(run(3, "status --wait=1h" + CONNECTOR).output()).containsPattern("Topics +FAILING");
+            assertThat(run(4, "status --wait=1h" + CONNECTOR).output()).containsPattern("Topics +UNKNOWN");
             assertThat(json(3, "doctor" + CONNECTOR).findValuesAsText("code")).contains("KAFKA");
         } finally {
             pipeline.stack().kafkaProcess().thaw();
@@ -99,7 +99,9 @@ class HealthCommandsIT extends OperatedPipeline {
             assertThat(run(4, "status --wait=1h" + connect).output())
                     .containsPattern("Connector +UNKNOWN")
                     .contains("billing_outbox");
-            assertThat(run(3, "status --wait=1h" + CONNECTOR + kafka).output()).containsPattern("Topics +FAILING");
+            assertThat(run(4, "status --wait=1h" + CONNECTOR + kafka).output())
+                    .startsWith("UNKNOWN")
+                    .containsPattern("Topics +UNKNOWN.* 5 s");
             assertThat(json(3, "doctor" + connect + kafka).findValuesAsText("code"))
                     .contains("KAFKA", "KAFKA_CONNECT");
             assertThat(json(3, "doctor" + CONNECTOR + kafka).findValuesAsText("code"))

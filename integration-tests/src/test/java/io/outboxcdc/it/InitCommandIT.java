@@ -75,6 +75,25 @@ class InitCommandIT {
     }
 
     @Test
+    void aSecuredWorkerKeepsItsLoginAndProviders(@TempDir Path folder) throws Exception {
+        Path worker = Files.writeString(
+                folder.resolve("existing.properties"),
+                "group.id=shared\nconfig.storage.topic=c\noffset.storage.topic=o\nstatus.storage.topic=s\nconfig.providers=vault\nsasl.jaas.config=secret");
+
+        assertThat(init(folder, "--name=billing", "--secure", "--worker-config=" + worker))
+                .isZero();
+
+        assertThat(folder.resolve("connect-worker.properties"))
+                .content()
+                .contains("config.providers=vault,env,file")
+                .doesNotContain("sasl.");
+        assertThat(folder.resolve("kafka-admin.sh"))
+                .content()
+                .contains("--transactional-id shared-billing-", "--topic o\n")
+                .doesNotContain("billing-worker");
+    }
+
+    @Test
     void editedFilesAreOverwrittenOnlyWithForce(@TempDir Path folder) throws Exception {
         init(folder, "--name=billing");
         assertThat(init(folder, "--name=billing")).isZero();
@@ -128,6 +147,12 @@ class InitCommandIT {
                 "--name=a --broker=nats --strict-order",
                 "--name=a --broker=rabbitmq --shards=2",
                 "--name=a --compression=zip",
+                "--name=a --secure --secrets-dir=relative",
+                "--name=a --secure --consumer=$(id)",
+                "--name=a --secure --consumer=a-worker",
+                "--name=a --secure --broker=nats",
+                "--name=a --secure --worker-config=absent",
+                "--name=a --consumer=b",
                 "--name=a --table=o'x",
                 "--name=a --schema=s --table=t.o",
                 "--name=a --table=inbox"

@@ -48,6 +48,21 @@ class OutboxctlIT {
         assertThat(demo.stillRunning()).isEmpty();
     }
 
+    @Test
+    @Tag("full")
+    void theDemoRepairsThreeFaultsWithoutLosingAnEvent() throws Exception {
+        Outboxctl demo = Outboxctl.start("demo", "--faults");
+
+        demo.awaitError("MONITOR_PAGE=http://\\S+/#token=\\w{32}", LONG_ENOUGH);
+
+        assertThat(demo.awaitExit(LONG_ENOUGH)).as(demo.everything()).isZero();
+        assertThat(demo.output())
+                .containsSubsequence("SIGKILL", "RECORD_TOO_LARGE", "deadletters redrive", "slot recover");
+        assertThat(demo.lastLine()).matches("\\d+ events: 0 lost, 0 duplicated, 0 out of order.*");
+        assertThat(demo.errors()).contains("outboxctl up");
+        assertThat(demo.stillRunning()).isEmpty();
+    }
+
     /** What would break: whoever lets the demo run gets an alert after an hour. */
     @Test
     @Tag("full")

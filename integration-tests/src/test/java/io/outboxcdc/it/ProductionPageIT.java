@@ -1,9 +1,13 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.it.sql.EmbeddedServer;
+import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.stack.StackSize;
+import io.outboxcdc.stack.StartupProgress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,9 +31,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Runs the installation page's commands from the archive, on a worker with Kafka's defaults, without a superuser. */
+/** Runs the installation page's commands from the archive, on a worker with Kafka's defaults, PostgreSQL 15 with TLS and without a superuser, and Kafka with SASL and ACLs. */
 @Tag("full")
-@RequiresProgram("tar")
+@RequiresProgram({"tar", "psql", "openssl", "setsid"})
 class ProductionPageIT {
 
     private static final String PAGE = "docs/how-to/install-the-router.md";
@@ -44,24 +48,44 @@ class ProductionPageIT {
 
     @Test
     void eventsArriveRetentionRunsAndDoctorFindsNoError() throws Exception {
-        try (SharedPipeline shared = SharedPipeline.startWithoutConnector()) {
-            LocalStack stack = shared.stack();
-            prepareSite(stack);
+        ServerCertificate certificate = ServerCertificate.make(Files.createDirectory(folder.resolve("secrets")));
+        try (EmbeddedServer postgres = PostgresVersion.PG15.startForReplication();
+                LocalStack stack = LocalStack.start(
+                        TestHome.options()
+                                .withGivenPostgres(new PostgresAddress(
+                                        "127.0.0.1", postgres.port(), "postgres", "postgres", "secret"))
+                                .withSize(new StackSize(1, 0))
+                                .withBrokerSettings(
+                                        SecuredPipeline.broker(certificate),
+                                        SecuredPipeline.administrator(certificate)),
+                        StartupProgress.SILENT)) {
+            prepareSite(stack, certificate);
+
             runNext("plugin.tar.gz");
             runNext("outboxctl init");
-            runNext("outboxctl schema apply");
+            runAdministratorsScripts(stack, certificate);
             runNext("connect-worker.properties");
             Files.writeString(
                     folder.resolve("billing/slot-monitor.properties"),
-                    "http.port=0\ndatabase.billing.upkeep.interval=2s\n",
+                    "http.port=0\ndatabase.billing.upkeep.interval=2s\ndatabase.billing.audit.interval=1s\n",
                     StandardOpenOption.APPEND);
             try (LoggedProcess worker = startWorker()) {
                 worker.awaitOutput("Finished starting connectors and tasks");
-                assertThat(runNext("outboxctl deploy")).doesNotContain("SCHEMA_VERSION");
-                try (LoggedProcess monitor = shell("exec " + next("slot-monitor"))) {
+                assertThat(runNext("outboxctl deploy"))
+                        .doesNotContain("SCHEMA_VERSION", "KAFKA_ACL", "slot.name")
+                        .endsWith("Connector billing delivers.\n");
+                String start = next("slot-monitor").strip();
+                shell(start + " --check").awaitExit(0);
+                assertThat(shell("unset OUTBOX_BILLING_DB_HOST; " + start + " --check")
+                                .awaitExit(1))
+                        .contains("OUTBOX_BILLING_DB_HOST");
+                try (LoggedProcess monitor = shell("exec " + start)) {
                     deliverAndExpire(stack, monitor);
-                    assertThat(runNext("outboxctl doctor")).doesNotContain("SCHEMA_VERSION", "NOT_CHECKED");
+                    assertThat(runNext("outboxctl doctor"))
+                            .doesNotContain("SCHEMA_VERSION", "NOT_CHECKED", "KAFKA_ACL");
                     assertThat(blocks).isEmpty();
+                    assertThat(shell("outboxctl status").awaitExit(0)).containsPattern("Audit +HEALTHY");
+                    recover(stack);
                     upgrade(stack);
                 }
                 uninstall(stack);
@@ -69,13 +93,64 @@ class ProductionPageIT {
         }
     }
 
+    /** The DBA's script, the owner's installation and the Kafka administrator's script. */
+    private void runAdministratorsScripts(LocalStack stack, ServerCertificate certificate) throws Exception {
+        // Without a terminal, psql reads the passwords from its input.
+        shell("export PGHOST=127.0.0.1 PGUSER=postgres PGPORT="
+                        + stack.postgres().port() + "; yes secret | setsid -w " + next("dba.sql"))
+                .awaitExit(0);
+        runNext("outboxctl schema apply");
+        assertThat(shell("outboxctl schema apply billing --set-passwords --writer billing_app")
+                        .awaitExit(0))
+                .doesNotContain("GRANT");
+
+        Files.writeString(
+                folder.resolve("admin.properties"), SecuredPipeline.text(SecuredPipeline.administrator(certificate)));
+        String[] lines = next("kafka-admin.sh").split("\n", 2);
+        KafkaScripts.run(
+                folder,
+                List.of("cd \"$FOLDER\"; " + lines[0]),
+                Map.of("FOLDER", folder.toString(), "KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers()));
+        Files.writeString(folder.resolve("exports"), lines[1], StandardOpenOption.APPEND);
+    }
+
+    private void recover(LocalStack stack) throws Exception {
+        assertThat(shell("outboxctl stop").awaitExit(0)).contains("billing_outbox", "max_slot_wal_keep_size");
+        UUID missed = UUID.randomUUID();
+        try (Topics topics = consumer(stack);
+                Connection owner = login(stack, "billing_admin")) {
+            await().atMost(TIMEOUT)
+                    .until(() -> Sql.isTrue(owner, "SELECT NOT bool_or(active) FROM pg_replication_slots"));
+            Sql.execute(owner, "SELECT pg_drop_replication_slot('billing_outbox')");
+            Sql.execute(
+                    owner,
+                    "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES (?, 'invoice', 'missed', '{}')",
+                    missed);
+
+            shell("outboxctl slot recover --yes").awaitExit(0);
+
+            assertThat(topics.idsOf("billing.event.invoice")).hasSize(3).endsWith(missed);
+        }
+        assertThat(shell("JDBC_URL=${JDBC_URL/billing_admin/billing_app} outboxctl maintain")
+                        .awaitExit(1))
+                .contains("GRANT ", "TO billing_app;");
+    }
+
+    private static Topics consumer(LocalStack stack) throws IOException {
+        Map<String, String> client = SecuredPipeline.properties(
+                Files.readString(folder.resolve("billing/clients/shipping-consumer.properties")));
+        client.put("bootstrap.servers", stack.bootstrapServers());
+        return new Topics(client, () -> {});
+    }
+
     /** What the page takes for granted: a database with its owner and application, and a worker's minimal configuration. */
-    private void prepareSite(LocalStack stack) throws Exception {
+    private void prepareSite(LocalStack stack, ServerCertificate certificate) throws Exception {
         OutboxTable server = new OutboxTable(stack.postgres());
         server.execute("CREATE USER billing_admin PASSWORD 'secret'; CREATE USER billing_app PASSWORD 'secret'");
         server.execute("CREATE DATABASE billing OWNER billing_admin");
         server.execute("REVOKE CONNECT ON DATABASE billing FROM PUBLIC");
-        server.execute(DocumentedBlocks.of(PAGE, "sql").get(0));
+        server.execute("ALTER USER postgres PASSWORD 'secret'");
+        SecuredPipeline.securePostgres(stack.postgres(), certificate);
         Path plugins = Files.createDirectory(folder.resolve("plugins"));
         Files.writeString(
                 folder.resolve("worker.properties"), """
@@ -95,6 +170,7 @@ class ProductionPageIT {
                 .replace(
                         "/opt/outbox-cdc",
                         InstalledArchive.unpack(folder).home().toString())
+                .replace("/opt/kafka/secrets", folder + "/secrets")
                 .replace("/opt/kafka/plugins", plugins.toString())
                 .replace("/opt/kafka/config/connect-distributed.properties", "worker.properties")
                 .replace("db.example", stack.postgres().host())
@@ -116,9 +192,10 @@ class ProductionPageIT {
     }
 
     private static void deliverAndExpire(LocalStack stack, LoggedProcess monitor) throws Exception {
-        try (Topics topics = new Topics(stack.bootstrapServers());
+        try (Topics topics = consumer(stack);
                 Connection application = login(stack, "billing_app");
                 Connection owner = login(stack, "billing_admin")) {
+            monitor.awaitUntil(() -> Sql.isTrue(owner, "EXISTS (SELECT FROM outbox_audit_mark)"));
             for (int days : List.of(0, 8)) {
                 UUID id = UUID.randomUUID();
                 Sql.execute(
@@ -170,7 +247,7 @@ class ProductionPageIT {
 
     private String next(String expected) {
         assertThat(blocks.get(0)).contains(expected);
-        return blocks.remove(0);
+        return blocks.remove(0).replace("--secure", "--secure --secrets-dir " + folder + "/secrets");
     }
 
     private String runNext(String expected) throws Exception {

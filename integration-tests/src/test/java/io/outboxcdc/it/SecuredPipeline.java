@@ -22,17 +22,17 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 /**
- * A pipeline on which {@code docs/how-to/secure-the-pipeline.md} was followed word by word, on a broker that denies what is
- * not allowed. Only the page's folder and the address of Kafka are replaced.
+ * The shipped pipeline with the files of {@code init --secure}, on a broker that denies what is not allowed. The consumer
+ * {@code billing} may read only the invoices.
  */
 final class SecuredPipeline implements AutoCloseable {
 
     static final String OAUTH_MODULE = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required";
 
     private static final String PAGE = "docs/how-to/secure-the-pipeline.md";
-    private static final String FOLDER_OF_THE_PAGE = "/opt/kafka/secrets";
-    private static final String KAFKA_OF_THE_PAGE = "kafka:9093";
 
     private final Path folder;
     private final OutboxPipeline pipeline;
@@ -61,7 +61,14 @@ final class SecuredPipeline implements AutoCloseable {
                         GivenDatabaseConsent.NONE,
                         StartupProgress.SILENT));
         try {
-            secured.securePostgres(certificate);
+            securePostgres(secured.postgres(), certificate);
+            assertThat(InitCommandIT.init(
+                            secured.generated(),
+                            "--name=outbox",
+                            "--secure",
+                            "--secrets-dir=" + folder,
+                            "--consumer=billing"))
+                    .isZero();
             secured.secureKafka(admin);
             secured.secureWorker();
             return secured;
@@ -72,7 +79,7 @@ final class SecuredPipeline implements AutoCloseable {
     }
 
     /** What the page takes for granted. Brokers and controllers know each other by certificate or a password of their own. */
-    private static Map<String, String> broker(ServerCertificate certificate) {
+    static Map<String, String> broker(ServerCertificate certificate) {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "listener.security.protocol.map", "CLIENTS:SASL_SSL,CONTROLLER:SSL",
                 "ssl.keystore.type", "PKCS12",
@@ -96,7 +103,7 @@ final class SecuredPipeline implements AutoCloseable {
         return settings;
     }
 
-    private static Map<String, String> administrator(ServerCertificate certificate) {
+    static Map<String, String> administrator(ServerCertificate certificate) {
         return Map.of(
                 "security.protocol", "SASL_SSL",
                 "sasl.mechanism", "PLAIN",
@@ -110,13 +117,14 @@ final class SecuredPipeline implements AutoCloseable {
                 + ServerCertificate.PASSWORD + "\"";
     }
 
-    private void securePostgres(ServerCertificate certificate) throws Exception {
-        try (Connection connection = postgres().connect();
+    static void securePostgres(PostgresAddress superuser, ServerCertificate certificate) throws Exception {
+        try (Connection connection = superuser.connect();
                 Statement statement = connection.createStatement()) {
             writeAsServer(connection, "server.crt", certificate.certificateText());
             writeAsServer(connection, "server.key", certificate.keyText());
-            writeAsServer(connection, "pg_hba.conf", blocks("conf").get(0));
-            for (String block : blocks("sql")) {
+            writeAsServer(
+                    connection, "pg_hba.conf", DocumentedBlocks.of(PAGE, "conf").get(0));
+            for (String block : DocumentedBlocks.of(PAGE, "sql")) {
                 statement.execute(block);
             }
         }
@@ -136,14 +144,23 @@ final class SecuredPipeline implements AutoCloseable {
 
     private void secureKafka(Map<String, String> admin) throws IOException, InterruptedException {
         Files.writeString(folder.resolve("admin.properties"), text(admin));
-        KafkaScripts.run(folder, blocks("sh"), Map.of("KAFKA", stack().bootstrapServers()));
+        Path script = generated().resolve("kafka-admin.sh");
+        Files.writeString(
+                script,
+                Files.readString(script)
+                        .replaceFirst(
+                                "(?m)^(allow billing --operation Read) --resource.*",
+                                "$1 --topic outbox.event.invoice"));
+        KafkaScripts.run(
+                folder,
+                List.of("bash \"$SCRIPT\" \"$KAFKA\" admin.properties --relay"),
+                Map.of("SCRIPT", script.toString(), "KAFKA", stack().bootstrapServers()));
     }
 
     private void secureWorker() throws IOException {
         stack().connectProcess().stop();
         Path file = stack().workFolder().resolve("connect/worker.properties");
-        Map<String, String> more = new TreeMap<>(properties(blocks("properties").get(0)));
-        more.put("config.providers.file.param.allowed.paths", folder.toString());
+        Map<String, String> more = properties(Files.readString(generated().resolve("connect-worker.properties")));
         for (String setting :
                 List.of("group.id", "config.storage.topic", "offset.storage.topic", "status.storage.topic")) {
             more.put(setting, shippedWorker().getProperty(setting));
@@ -164,16 +181,30 @@ final class SecuredPipeline implements AutoCloseable {
         }
     }
 
-    /** The connector that we ship, with what the page adds. */
+    /** The connector that we ship, with the generated logins. */
     Map<String, String> connector() throws IOException {
         Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
-        settings.putAll(ConnectorVariant.settings("{" + blocks("json").get(0) + "}"));
+        ConnectorVariant.settings(Files.readString(generated().resolve("connector.json")))
+                .forEach((name, value) -> {
+                    if (name.matches(".*\\.(ssl|sasl|security).*")) {
+                        settings.put(name, value);
+                    }
+                });
         return settings;
     }
 
-    /** The page's settings of a client, for one of its logins. */
+    /** The generated settings of a client, for any of the logins. */
     Map<String, String> client(String login) {
-        return properties(blocks("properties").get(1).replace("billing", login));
+        try {
+            Map<String, String> settings =
+                    properties(Files.readString(generated().resolve("clients/billing-consumer.properties"))
+                            .replace("billing", login));
+            settings.keySet().removeAll(List.of("group.id", "isolation.level"));
+            settings.put("bootstrap.servers", stack().bootstrapServers());
+            return settings;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** A file with these settings. */
@@ -195,11 +226,8 @@ final class SecuredPipeline implements AutoCloseable {
         return stack().postgres();
     }
 
-    private List<String> blocks(String language) {
-        return DocumentedBlocks.of(PAGE, language).stream()
-                .map(block -> block.replace(FOLDER_OF_THE_PAGE, folder.toString())
-                        .replace(KAFKA_OF_THE_PAGE, stack().bootstrapServers()))
-                .toList();
+    private Path generated() {
+        return folder.resolve("generated");
     }
 
     static Map<String, String> properties(String text) {

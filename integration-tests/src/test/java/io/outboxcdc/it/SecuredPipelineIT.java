@@ -102,13 +102,11 @@ class SecuredPipelineIT {
         assertThat(verify.awaitExit(SOON)).as(verify.everything()).isZero();
     }
 
-    @Test
-    @Order(1)
-    void theMonitorSeesHeartbeatsWithItsOwnLogin() throws Exception {
+    private static MonitorProcess startMonitor(String login) throws Exception {
         Map<String, String> settings = new TreeMap<>(Map.of(
                 "sample.interval", "500ms",
                 "http.port", "0",
-                "state.file", folder.resolve("state.json").toString(),
+                "state.file", folder.resolve(login + "-state.json").toString(),
                 "databases", "shop",
                 "database.shop.jdbc.url", secured.jdbcUrl(),
                 "database.shop.password", PASSWORD,
@@ -116,10 +114,16 @@ class SecuredPipelineIT {
                 "database.shop.slot.outbox.connector", "main/outbox",
                 "connect.clusters", "main",
                 "connect.main.url", secured.stack().connectUrl().toString()));
-        secured.client("outbox-monitor").forEach((name, value) -> settings.put("connect.main.kafka." + name, value));
+        secured.client(login).forEach((name, value) -> settings.put("connect.main.kafka." + name, value));
         Path file = Files.writeString(folder.resolve("monitor.properties"), SecuredPipeline.text(settings));
 
-        try (MonitorProcess monitor = MonitorProcess.start(file, folder.resolve("monitor.log"))) {
+        return MonitorProcess.start(file, folder.resolve(login + ".log"));
+    }
+
+    @Test
+    @Order(1)
+    void theMonitorSeesHeartbeatsWithItsOwnLogin() throws Exception {
+        try (MonitorProcess monitor = startMonitor("outbox-monitor")) {
             // Without heartbeats the age only grows, from the first sample on.
             AtomicReference<Double> before = new AtomicReference<>(0.0);
             await().atMost(SOON).until(() -> {
@@ -163,6 +167,65 @@ class SecuredPipelineIT {
 
     @Test
     @Order(1)
+    void aLoginThatSeesNoTopicIsToldItsAclsAndRaisesNoAlert() throws Exception {
+        assertThat(doctor(0, "outbox-operator")).doesNotContain("KAFKA_ACL");
+        assertThat(doctor(0, "outbox-worker"))
+                .contains(
+                        "WARNING [KAFKA_ACL]",
+                        "User:outbox-worker --operation Read",
+                        "--topic outbox.event.",
+                        "--topic __debezium-heartbeat.outbox");
+        assertThat(run(1, "deadletters", "list", "--kafka-config=" + secured.clientFile("outbox-worker")))
+                .contains("User:outbox-worker --operation Read", "--topic outbox.dead-letter");
+
+        try (MonitorProcess monitor = startMonitor("outbox-worker")) {
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(
+                                    detail(monitor).at("/databases/0/preflight").toString())
+                            .contains("KAFKA_ACL"));
+            await().atMost(SOON)
+                    .until(() -> slot(monitor).path("state").asText().equals("OK")
+                            && !slot(monitor).has("heartbeat_age_seconds"));
+            assertThat(detail(monitor).path("alerts")).isEmpty();
+        }
+    }
+
+    @Test
+    @Order(1)
+    void deploySuggestsTlsIfTheBrokerRequiresIt() throws Exception {
+        Path file = Files.writeString(folder.resolve("connector.json"), ConnectorVariant.json(secured.connector()));
+
+        // A process, because the client's reaction depends on the launcher's heap.
+        Outboxctl deploy = Outboxctl.spawn(
+                Map.of(),
+                "deploy",
+                file.toString(),
+                "--dry-run",
+                "--connect-url=" + secured.stack().connectUrl(),
+                "--bootstrap-servers=" + secured.stack().bootstrapServers());
+
+        assertThat(deploy.awaitExit(SOON)).isOne();
+        assertThat(deploy.errors()).contains("[KAFKA]", "TLS (--kafka-config)").doesNotContain("AdminClient thread");
+    }
+
+    private static String doctor(int exitCode, String login) throws Exception {
+        return run(exitCode, "doctor", "--kafka-config=" + secured.clientFile(login));
+    }
+
+    private static String run(int exitCode, String... arguments) throws Exception {
+        Outboxctl run = Outboxctl.startWith(
+                Map.of(
+                        "JDBC_URL",
+                        secured.postgres().jdbcUrl(),
+                        "CONNECT_URL",
+                        secured.stack().connectUrl().toString()),
+                arguments);
+        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exitCode);
+        return run.everything();
+    }
+
+    @Test
+    @Order(1)
     void aWrongPasswordIsCalledOneByEveryProgram() throws Exception {
         Path wrong = Files.writeString(
                 folder.resolve("wrong.properties"),
@@ -197,6 +260,8 @@ class SecuredPipelineIT {
         UUID event = outbox.insert(OutboxRow.of("invoice"));
 
         awaitFailure("Not authorized to describe topic(s) 'elsewhere.invoice'");
+        assertThat(doctor(3, "outbox-operator"))
+                .contains("User:outbox-connector --operation Write", "--topic elsewhere.");
         deploy(secured.connector());
         try (Topics topics = topics("billing")) {
             topics.await("outbox.event.invoice", event, SOON);
@@ -263,8 +328,12 @@ class SecuredPipelineIT {
     }
 
     private static JsonNode slot(MonitorProcess monitor) throws IOException {
+        return detail(monitor).path("slots").path(0);
+    }
+
+    private static JsonNode detail(MonitorProcess monitor) throws IOException {
         try (InputStream status = monitor.url().resolve("api/detail").toURL().openStream()) {
-            return JSON.readTree(status).path("slots").path(0);
+            return JSON.readTree(status);
         }
     }
 }

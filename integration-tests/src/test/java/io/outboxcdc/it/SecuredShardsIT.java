@@ -72,7 +72,7 @@ class SecuredShardsIT {
         outbox = new OutboxTable(secured.postgres());
         outbox.execute("SELECT pg_drop_replication_slot('outbox'); DROP PUBLICATION outbox; DELETE FROM outbox_slot");
         sharded = new ShardedStack(secured.stack(), folder, 2);
-        sharded.prepare();
+        sharded.prepare("--secure", "--secrets-dir=" + folder);
         run("deploy " + folder.resolve("connector-1-of-2.json") + " " + folder.resolve("connector-2-of-2.json"));
         delivered = outbox.insert(OutboxRow.of("invoice"));
         topics.await(TOPIC, delivered, SOON);

@@ -23,8 +23,13 @@ record ShardedStack(LocalStack stack, Path folder, int count) {
     static final Duration SOON = Duration.ofMinutes(3);
 
     /** The first steps of docs/how-to/scale-out.md. */
-    void prepare() throws Exception {
-        run(0, "init", folder.toString(), "--name=outbox", "--shards=" + count);
+    void prepare(String... options) throws Exception {
+        run(
+                0,
+                Stream.concat(
+                                Stream.of("init", folder.toString(), "--name=outbox", "--shards=" + count),
+                                Stream.of(options))
+                        .toArray(String[]::new));
         try (Connection connection = stack.postgres().connect()) {
             SqlScripts.inFolder(folder.resolve("sql"))
                     .with("outbox.reshard", "on")

@@ -167,12 +167,13 @@ class SlotMonitorPageIT {
     /** By keyboard to the link of an alert, and by the mouse over the command that it gives. */
     private static void whatSomebodyIsAtStaysOverARefresh(Page page) {
         // One that lasts as long as the connector is stopped.
-        Locator alert = page.locator("#alerts li", new Page.LocatorOptions().setHasText("OutboxSlotInactive"));
-        alert.locator("a").focus();
+        Locator alert = page.locator("#alerts .group", new Page.LocatorOptions().setHasText("OutboxSlotInactive"));
+        alert.locator("summary").click();
+        alert.locator("a").first().focus();
         awaitRefresh(page);
         assertThat(alert.locator("a:focus")).hasCount(1);
 
-        alert.locator("p").evaluate("words => getSelection().selectAllChildren(words)");
+        alert.locator("details").evaluate("words => getSelection().selectAllChildren(words)");
         awaitRefresh(page);
         assertThat((String) page.evaluate("getSelection().toString()")).contains("The slot is inactive");
         page.evaluate("getSelection().removeAllRanges()");
@@ -181,7 +182,7 @@ class SlotMonitorPageIT {
     /** The next answer but one: what the first one brings is shown by then. */
     private static void awaitRefresh(Page page) {
         for (int i = 0; i < 2; i++) {
-            page.waitForResponse("**/api/detail", () -> {});
+            page.waitForResponse("**/api/detail?*", () -> {});
         }
     }
 
@@ -230,12 +231,15 @@ class SlotMonitorPageIT {
             Page page = open(context);
             assertThat(page.locator("article .wal canvas")).isVisible();
             List<String> reached = new ArrayList<>();
+            page.getByLabel("Event id").focus();
             for (int i = 0; i < 3; i++) {
                 page.keyboard().press("Tab");
                 reached.add((String) page.evaluate("document.activeElement.tagName"));
             }
 
-            assertThat(reached).containsExactly("SELECT", "ARTICLE", "A");
+            assertThat(reached).startsWith("BUTTON").doesNotContain("BODY");
+            page.getByLabel("Charts show").press("Tab");
+            assertThat(page.locator("article")).isFocused();
         }
     }
 
@@ -246,11 +250,11 @@ class SlotMonitorPageIT {
             Page page = open(context);
             Locator range = page.getByLabel("Charts show");
             range.focus();
-            page.waitForResponse("**/api/detail/24h", () -> page.keyboard().press("ArrowDown"));
-            page.waitForResponse("**/api/detail/24h", () -> {});
+            page.waitForResponse("**/api/detail/24h?*", () -> page.keyboard().press("ArrowDown"));
+            page.waitForResponse("**/api/detail/24h?*", () -> {});
             assertThat(range).hasValue("/24h");
 
-            page.waitForResponse("**/api/detail/24h", page::reload);
+            page.waitForResponse("**/api/detail/24h?*", page::reload);
 
             assertThat(range).hasValue("/24h");
             assertThat(page.locator("article .wal canvas")).isVisible();

@@ -56,7 +56,7 @@ class StatusIT {
                 watched.outbox().insert(OutboxRow.of("order").key("x"));
                 assertThat(page.locator(".stages .bad")).containsText("Connector");
                 assertThat(status(watched, 3)).startsWith("FAILING").contains("PAUSED");
-                assertThat(page.locator("#alerts")).containsText("/connectors/outbox/resume");
+                assertThat(page.locator("#alerts")).containsText("outboxctl resume");
                 assertThat(page.locator("article canvas")).hasCount(3);
                 assertThat(page.locator("article figcaption")).hasCount(3);
                 assertThat(page.locator(".lag .u-value").last()).hasText(Pattern.compile("[0-9.]+ s"));

@@ -1,21 +1,18 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.operations.verify.KafkaTopicLog;
-import io.outboxcdc.service.PostgresUrl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Repeats the audit of one pipeline until its thread is interrupted. */
@@ -27,11 +24,7 @@ record AuditLoop(DatabaseTarget database, List<ExpectedSlot> shards, List<Connec
 
     void run() {
         String name = shards.get(0).key();
-        PostgresUrl url = PostgresUrl.parse(database.jdbcUrl(), Map.of()).withDefault("user", database.user());
-        if (!database.password().isEmpty()) {
-            url = url.withDefault("password", database.password());
-        }
-        Audit audit = new Audit(new DatabaseAddress(url), shards.get(0).slot(), Audit.SMALL_TABLE_BYTES);
+        Audit audit = new Audit(database.address(), shards.get(0).slot(), Audit.SMALL_TABLE_BYTES);
         String reported = "";
         try {
             while (true) {

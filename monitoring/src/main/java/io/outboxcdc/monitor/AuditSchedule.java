@@ -3,6 +3,7 @@ package io.outboxcdc.monitor;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.monitor.config.Configuration;
+import io.outboxcdc.service.Daemons;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,13 +23,8 @@ final class AuditSchedule implements AutoCloseable {
             }
             database.slots().stream()
                     .collect(Collectors.groupingBy(slot -> Shard.of(slot.slot()).base()))
-                    .forEach((name, shards) -> {
-                        Thread thread = new Thread(
-                                new AuditLoop(database, shards, configuration.clusters(), interval)::run,
-                                "slot-monitor-audit-" + name);
-                        thread.setDaemon(true);
-                        threads.add(thread);
-                    });
+                    .forEach((name, shards) -> threads.add(Daemons.named("slot-monitor-audit-" + name)
+                            .newThread(new AuditLoop(database, shards, configuration.clusters(), interval)::run)));
         }
     }
 

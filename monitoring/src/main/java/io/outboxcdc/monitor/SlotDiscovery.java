@@ -46,6 +46,7 @@ final class SlotDiscovery {
                 given.sampleInterval(),
                 given.httpAddress(),
                 given.httpPort(),
+                given.httpToken(),
                 given.stateFile(),
                 List.of(database.watching(slots)),
                 List.of(cluster.watching(connectors)),

@@ -19,12 +19,14 @@ import io.outboxcdc.monitor.alert.LogReceiver;
 import io.outboxcdc.monitor.alert.Receiver;
 import io.outboxcdc.monitor.alert.WebhookReceiver;
 import io.outboxcdc.monitor.config.Configuration;
+import io.outboxcdc.monitor.inspect.Inspection;
 import io.outboxcdc.monitor.serve.Histories;
 import io.outboxcdc.monitor.serve.Manual;
 import io.outboxcdc.monitor.serve.Pages;
 import io.outboxcdc.monitor.serve.Trends;
 import io.outboxcdc.monitor.serve.View;
 import io.outboxcdc.monitor.upkeep.UpkeepSchedule;
+import io.outboxcdc.service.Daemons;
 import io.outboxcdc.service.ReadOnlyServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +71,7 @@ public final class SlotMonitor implements AutoCloseable {
     private final AuditSchedule audits;
     private final UnresolvedWatch unresolved;
     private volatile View view = View.NONE;
+    private final Inspection site;
     private final ReadOnlyServer server;
     private final ScheduledExecutorService loop;
     private final AtomicBoolean told = new AtomicBoolean();
@@ -92,10 +95,10 @@ public final class SlotMonitor implements AutoCloseable {
         this.audits = new AuditSchedule(configuration);
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
         this.stateFile = new StateFile(configuration.stateFile());
-        this.server = ReadOnlyServer.start(
-                configuration.httpAddress(),
-                configuration.httpPort(),
+        this.site = new Inspection(
+                configuration,
                 new Pages(() -> view, clock, clock.instant(), LONGEST_SAMPLE.plus(configuration.sampleInterval())));
+        this.server = ReadOnlyServer.start(configuration.httpAddress(), configuration.httpPort(), site);
         String runbook = alerts.runbook().orElse(server.url() + Manual.RUNBOOK);
         List<Receiver> receivers = new ArrayList<>(more);
         receivers.add(new LogReceiver());
@@ -103,11 +106,7 @@ public final class SlotMonitor implements AutoCloseable {
         alerts.alertmanager().ifPresent(url -> receivers.add(new AlertmanagerReceiver(url, runbook, clock)));
         this.loop = new ScheduledThreadPoolExecutor(
                 1,
-                work -> {
-                    Thread thread = new Thread(work, "slot-monitor");
-                    thread.setDaemon(true);
-                    return thread;
-                },
+                Daemons.named("slot-monitor"),
                 // An alert that is sent during shutdown is covered by the final save.
                 new DiscardPolicy());
         receivers.forEach(
@@ -155,6 +154,7 @@ public final class SlotMonitor implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+        site.close();
         audits.close();
         upkeep.close();
         loop.shutdown();

@@ -25,6 +25,7 @@ final class ConnectionSettings {
             "connect.url",
             "connect.user",
             "connect.password",
+            "connector",
             "kafka.bootstrap.servers");
 
     /** A value, and its origin for error messages. */

@@ -48,9 +48,27 @@ public final class DatabaseArgument {
         }));
     }
 
+    /** The database, if one is given. */
+    public Optional<DatabaseAddress> optional() {
+        return isGiven() ? Optional.of(address()) : Optional.empty();
+    }
+
+    /** The database of a running command, for its other arguments. */
+    static Optional<DatabaseAddress> of(CommandSpec running) {
+        DatabaseArgument argument = new DatabaseArgument();
+        argument.command = running;
+        argument.jdbcUrl = running.commandLine().getParseResult().matchedOptionValue("--jdbc-url", null);
+        return running.findOption("--jdbc-url") == null ? Optional.empty() : argument.optional();
+    }
+
     /** Parses the URL of a command that accepts the database only as a flag. */
     public static DatabaseAddress address(@Nullable CommandSpec command, String jdbcUrl) {
         return address(command, new Setting("--jdbc-url", jdbcUrl));
+    }
+
+    /** Parses the URL of a further database, given by this flag. */
+    public static DatabaseAddress address(@Nullable CommandSpec command, String flag, String jdbcUrl) {
+        return address(command, new Setting(flag, jdbcUrl));
     }
 
     private static DatabaseAddress address(@Nullable CommandSpec command, Setting setting) {

@@ -2,6 +2,7 @@ package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.ConnectorFile;
+import io.outboxcdc.admin.internal.health.PipelineChoice;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.admin.model.Pipeline;
@@ -27,7 +28,6 @@ import java.util.stream.Stream;
 
 /** The connector configuration from which a command takes tables, columns, slot and topics. */
 public final class PipelineArguments {
-    private static final String DEFAULT_CONNECTOR = "outbox";
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
@@ -38,9 +38,8 @@ public final class PipelineArguments {
     @Option(
             names = "--connector",
             paramLabel = "NAME",
-            description =
-                    "Connector at --connect-url whose configuration names the tables, columns, slot and topics (default: "
-                            + DEFAULT_CONNECTOR + ").")
+            description = "Connector whose configuration names the tables, columns, slot and topics"
+                    + ConnectArgument.DEFAULT_CONNECTOR)
     private @Nullable String connector;
 
     @Option(
@@ -60,11 +59,12 @@ public final class PipelineArguments {
         if (file != null) {
             return Optional.of(routing(settings(file), file.toString()));
         }
-        if (connector == null && !connect.isGiven()) {
+        boolean named = connect.namedConnector(connector).isPresent();
+        if (!named && !connect.isGiven()) {
             return Optional.empty();
         }
-        String name = Objects.requireNonNullElse(connector, DEFAULT_CONNECTOR);
         try {
+            String name = connect.connector(connector);
             return Optional.of(routing(
                     connect.client()
                             .pipelineConfig(name)
@@ -73,28 +73,25 @@ public final class PipelineArguments {
                     "Connector " + name));
         } catch (ConnectRestException | CommandFailure e) {
             CommandLine line = Objects.requireNonNull(command).commandLine();
-            if (connector != null || connect.isGivenByFlag()) {
-                throw new CommandFailure(String.valueOf(e.getMessage()), e);
-            }
+            String failure = e.getMessage() + " To continue without Connect, pass --connector-config FILE.";
             // A command that asks for confirmation changes data, and must not guess its table.
-            if (line.getCommandSpec().findOption("--yes") != null) {
-                throw new CommandFailure(
-                        e.getMessage() + " To continue without Connect, pass --connector-config FILE.", e);
+            if (named || connect.isGivenByFlag() || line.getCommandSpec().findOption("--yes") != null) {
+                throw new CommandFailure(failure, e);
             }
             // An exported CONNECT_URL must not break a command that is needed most while Connect is down.
-            line.getErr().println("warning: assuming the shipped connector configuration. " + e.getMessage());
+            line.getErr().println("warning: assuming the shipped connector configuration. " + failure);
             return Optional.empty();
         }
     }
 
     /** The name of the connector in Connect; empty if the configuration is read from a file instead. */
     public Optional<String> connectorName() {
-        return file == null ? Optional.of(Objects.requireNonNullElse(connector, DEFAULT_CONNECTOR)) : Optional.empty();
+        return file == null ? Optional.of(connect.connector(connector)) : Optional.empty();
     }
 
     /** Whether the arguments name no other pipeline than the shipped one. */
     public boolean isDefault() {
-        return connectorName().equals(Optional.of(DEFAULT_CONNECTOR));
+        return connectorName().equals(Optional.of(PipelineChoice.DEFAULT));
     }
 
     /**
@@ -105,7 +102,7 @@ public final class PipelineArguments {
         if (file != null || !connect.isGiven()) {
             return List.of();
         }
-        String base = Objects.requireNonNullElse(connector, DEFAULT_CONNECTOR);
+        String base = connect.connector(connector);
         Map<String, ConnectorFacts> all = connectors(base);
         return all.keySet().stream()
                 .filter(name -> name.equals(base) || Shard.of(name).base().equals(base))

@@ -8,10 +8,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The {@code --output} option of a command whose result is lines of text or one JSON object. */
 public final class CommandOutput {
@@ -21,6 +23,7 @@ public final class CommandOutput {
     }
 
     private final Map<String, Object> result = new LinkedHashMap<>();
+    private final Map<String, List<Object>> arrays = new HashMap<>();
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
@@ -52,6 +55,12 @@ public final class CommandOutput {
     /** Sets a member of the JSON result. */
     public void put(String name, Object value) {
         result.put(name, value);
+    }
+
+    /** Appends to an array of the JSON result. */
+    public void add(String name, Object element) {
+        put(name, arrays.computeIfAbsent(name, first -> new ArrayList<>()));
+        Objects.requireNonNull(arrays.get(name)).add(element);
     }
 
     /** Prints the JSON result, if that was requested, and returns the exit code. */

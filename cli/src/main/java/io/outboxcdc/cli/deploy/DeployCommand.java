@@ -2,6 +2,7 @@ package io.outboxcdc.cli.deploy;
 
 import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.admin.connect.Poll;
+import io.outboxcdc.admin.internal.health.PipelineChoice;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectArgument;
@@ -9,6 +10,7 @@ import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.deploy.Deployment;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
@@ -61,7 +63,7 @@ public final class DeployCommand implements Callable<Integer> {
     @Option(
             names = "--connector",
             paramLabel = "NAME",
-            description = "The connector's name (default: the one in the file, else outbox).")
+            description = "The connector's name (default: the one in the file, else OUTBOX_CONNECTOR or outbox).")
     private @Nullable String connector;
 
     @Mixin
@@ -72,6 +74,9 @@ public final class DeployCommand implements Callable<Integer> {
 
     @Mixin
     private FailoverArguments failover = new FailoverArguments();
+
+    @Mixin
+    private CommandOutput output = new CommandOutput();
 
     @Option(names = "--dry-run", description = "Check and show the changes only.")
     private boolean dryRun;
@@ -116,19 +121,23 @@ public final class DeployCommand implements Callable<Integer> {
                 (request, known) -> failover.findings(request.database(), Pipeline.of(request.settings()), known),
                 keepExisting,
                 dryRun,
-                new DeployReport(command.commandLine().getOut(), connect, moreFiles.isEmpty()));
+                new DeployReport(output, connect, moreFiles.isEmpty() && dryRun));
         if (dryRun && !connect.isGiven()) {
             all.forEach(rollout::checkOffline);
         } else {
             awaitServers(all.get(0).database());
             rollout.run(all);
         }
-        return 0;
+        output.put("connectors", all.stream().map(DeploymentRequest::name).toList());
+        return output.finish(dryRun ? "dry-run" : "deployed", 0);
     }
 
     private DeploymentRequest request(ConnectorFile read) {
         return new DeploymentRequest(
-                Optional.ofNullable(connector).or(read::name).orElse("outbox"),
+                Optional.ofNullable(connector)
+                        .or(read::name)
+                        .or(() -> connect.namedConnector(null))
+                        .orElse(PipelineChoice.DEFAULT),
                 read.settings(),
                 database.isGiven() && !Pipeline.of(read.settings()).readsBinlog()
                         ? Optional.of(database.address())

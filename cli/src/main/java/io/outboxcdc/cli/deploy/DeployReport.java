@@ -5,37 +5,40 @@ import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.operations.deploy.Deployment.Plan;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Rollout;
 
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Prints the progress of {@code deploy}. */
-record DeployReport(PrintWriter out, ConnectArgument connect, boolean singleFile) implements Rollout.Listener {
+/** Prints the progress of {@code deploy}. {@code listsSettings} is whether to print those of a new connector. */
+record DeployReport(CommandOutput output, ConnectArgument connect, boolean listsSettings) implements Rollout.Listener {
 
     @Override
     public void planned(DeploymentRequest request, Plan plan, boolean refused) {
         if (plan.complete()) {
-            out.println("connector " + request.name() + " at " + connect.url() + " "
-                    + plan.existing()
-                            .map(found -> "is " + found.state()
-                                    + (found.failedTasks().isEmpty() ? "" : ", and its task has FAILED"))
-                            .orElse("is new"));
+            output.text()
+                    .println("connector " + request.name() + " at " + connect.url() + " "
+                            + plan.existing()
+                                    .map(found -> "is " + found.state()
+                                            + (found.failedTasks().isEmpty() ? "" : ", and its task has FAILED"))
+                                    .orElse("is new"));
         }
-        // Every setting of a new connector is a change, so list them only if that buries neither a refusal nor other
-        // connectors.
-        if (plan.existing().isPresent() || (singleFile && !refused)) {
-            plan.changes().forEach(change -> out.println("  " + change));
+        plan.changes().forEach(change -> output.add("changes", Map.of("connector", request.name(), "change", change)));
+        // Every setting of a new connector is a change, which would bury the result.
+        if (plan.existing().isPresent() || (listsSettings && !refused)) {
+            plan.changes().forEach(change -> output.text().println("  " + change));
         }
     }
 
     @Override
     public void note(DeploymentRequest request, Finding finding) {
-        out.println("  note  " + describe(request, finding));
+        output.add("findings", finding);
+        output.text().println("  note  " + describe(request, finding));
     }
 
     @Override
@@ -44,19 +47,19 @@ record DeployReport(PrintWriter out, ConnectArgument connect, boolean singleFile
                 ? "only the file was checked; pass --connect-url to check the worker too"
                 : skippedChecks(request);
         if (!limits.isEmpty()) {
-            out.println("  " + limits);
+            output.text().println("  " + limits);
         }
-        out.flush();
     }
 
     @Override
     public void progress(String line) {
-        out.println(line);
-        out.flush();
+        output.text().println(line);
     }
 
     @Override
     public RuntimeException refusal(DeploymentRequest request, List<Finding> findings) {
+        findings.forEach(finding -> output.add("findings", finding));
+        output.finish("refused", 1);
         return new CommandFailure("connector " + request.name() + " is not deployed:\n"
                 + findings.stream()
                         .map(finding -> "  " + describe(request, finding))

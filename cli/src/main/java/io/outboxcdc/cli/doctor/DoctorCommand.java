@@ -56,8 +56,8 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(
             names = "--connector",
             paramLabel = "NAME",
-            description = "The connector to check, with its shards (default: outbox).")
-    private String connector = "outbox";
+            description = "The connector to check, with its shards" + ConnectArgument.DEFAULT_CONNECTOR)
+    private @Nullable String connector;
 
     @Option(
             names = "--connector-config",
@@ -100,7 +100,7 @@ public final class DoctorCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         DeploymentRequest target = new DeploymentRequest(
-                connector,
+                connect.connector(connector),
                 file == null ? Map.of() : settings(file),
                 database.isGiven() || probe != null ? Optional.of(database.address()) : Optional.empty(),
                 kafka.areGiven() || probe != null ? Optional.of(timeout.applyTo(kafka.client())) : Optional.empty(),
@@ -129,7 +129,7 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         findings.sort(Comparator.comparing(Finding::severity));
         findings.forEach(finding -> output.say(finding.severity() + " " + finding));
-        output.put("connector", connector);
+        output.put("connector", target.name());
         output.put("findings", findings);
         return verdict(findings, target.database().isPresent() && target.kafka().isPresent());
     }

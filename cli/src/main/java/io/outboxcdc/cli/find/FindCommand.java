@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.find;
 
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.FullOption;
@@ -10,10 +11,10 @@ import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.topic.RecordView;
+import io.outboxcdc.operations.verify.ConsumerProgress;
+import io.outboxcdc.operations.verify.EventLookup;
 import io.outboxcdc.operations.verify.EventTrace;
-import io.outboxcdc.operations.verify.Verification;
 import io.outboxcdc.operations.verify.VerifyOptions;
-import io.outboxcdc.operations.verify.VerifyResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,6 +23,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -29,7 +32,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "find",
         description = {
-            "Finds an event by id: delivered, dead-lettered, held, pending, lost or unknown.",
+            "Finds an event by id: delivered, dead-lettered, held, pending, lost or unknown. Shows its row, its records, and whether each consumer group has passed or parked it.",
             "Reads the outbox and scans the topics to their current end. Needs the privileges of verify. Shows no payload."
         },
         footer = {"Example:", "  outboxctl find 0193a5c2-7b1e-7c3a-9f10-5d2b8e4a6c01"},
@@ -71,31 +74,56 @@ public final class FindCommand implements Callable<Integer> {
                     "How long to wait for the slot, which tells a lost event from a pending one (default: ${DEFAULT-VALUE}).")
     private Duration grace = Duration.ZERO;
 
+    @Option(
+            names = "--group",
+            paramLabel = "GROUP",
+            description = "Consumer group to check; repeatable (default: all visible ones that read the topic).")
+    private List<String> groups = new ArrayList<>();
+
+    @Option(
+            names = "--inbox-url",
+            paramLabel = "URL",
+            description =
+                    "A consumer's database, to see whether its inbox has parked the event; repeatable. --jdbc-url is always checked.")
+    private List<String> inboxUrls = new ArrayList<>();
+
     @Spec
     private CommandSpec command = CommandSpec.create();
 
     @Override
     public Integer call() throws InterruptedException {
-        EventTrace trace = new EventTrace();
-        VerifyResult result = search(trace);
-        EventTrace.Status status = trace.status(result.slots());
+        EventLookup.Result result =
+                lookup().run(new ProgressLog(command.commandLine().getErr()), full.isSet());
+        EventTrace.Status status = result.status();
         output.put("id", id);
-        output.put("rows", result.tally().committed());
-        output.put("records", trace.records());
+        output.put("rows", result.rowCount());
+        output.put("outbox", result.rows());
+        output.put("records", result.records());
+        output.put("groups", result.groups());
         output.put("notes", result.notes());
         if (!output.isJson()) {
-            output.say(("Event " + id + " is " + status.text() + ". " + trace.explain(status)).strip());
-            for (RecordView record : trace.records()) {
+            output.say(("Event " + id + " is " + status.text() + ". " + result.explanation()).strip());
+            result.rows()
+                    .forEach(row -> output.say("  row in %s: aggregate %s %s%s"
+                            .formatted(
+                                    row.table(),
+                                    row.type(),
+                                    row.key(),
+                                    row.created().isEmpty() ? "" : ", created at " + row.created())));
+            for (RecordView record : result.records()) {
                 output.say("  topic %s, partition %s, offset %s, at %s"
                         .formatted(record.topic(), record.partition(), record.offset(), record.timestamp()));
                 record.headers().forEach((name, value) -> output.say("    " + name + ": " + value));
             }
+            result.groups().forEach(group -> output.say("  group " + group.group() + ": " + group.state()));
             result.notes().forEach(note -> output.say("note: " + note));
         }
         return output.finish(status.text(), status.exitCode);
     }
 
-    private VerifyResult search(EventTrace trace) throws InterruptedException {
+    private EventLookup lookup() {
+        List<DatabaseAddress> inboxes = new ArrayList<>(List.of(database.address()));
+        inboxUrls.forEach(url -> inboxes.add(DatabaseArgument.address(command, "--inbox-url", url)));
         OutboxTables outbox = pipeline.read();
         VerifyOptions options = VerifyOptions.of(
                 database.address(),
@@ -107,6 +135,6 @@ public final class FindCommand implements Callable<Integer> {
                 kafka.client(),
                 topics.topics(outbox.connector()),
                 grace);
-        return new Verification(options, new ProgressLog(command.commandLine().getErr()), trace, full.isSet()).run();
+        return new EventLookup(options, new ConsumerProgress(groups, inboxes));
     }
 }

@@ -104,6 +104,9 @@ public final class InitCommand implements Callable<Integer> {
     @ArgGroup(exclusive = false)
     private @Nullable KubernetesOptions kubernetes;
 
+    @ArgGroup(exclusive = false)
+    private @Nullable SecureOptions secure;
+
     @Spec
     private CommandSpec command = CommandSpec.create();
 
@@ -111,6 +114,11 @@ public final class InitCommand implements Callable<Integer> {
     public Integer call() {
         if (shards != null && (shards < 1 || shards > Shard.MAX_COUNT)) {
             throw UsageError.of(command, "--shards is " + shards + "; it must be from 1 to " + Shard.MAX_COUNT + ".");
+        }
+        if (secure != null && kubernetes != null) {
+            throw UsageError.of(
+                    command,
+                    "--secure cannot be combined with --kubernetes, where Strimzi's KafkaUser manages logins and ACLs.");
         }
         rejectKafkaOptions();
         PipelineFiles pipeline = new PipelineFiles(
@@ -124,6 +132,10 @@ public final class InitCommand implements Callable<Integer> {
         KubernetesFiles manifests = null;
         try {
             Map<String, String> files = pipeline.render(Invocation.home());
+            if (secure != null) {
+                secure.files(command, pipeline.names(), Invocation.home())
+                        .addTo(files, pipeline.unsharded(Invocation.home()));
+            }
             if (kubernetes != null) {
                 manifests = kubernetes.files(command, pipeline, Invocation.home());
                 files.putAll(manifests.render(files));
@@ -158,7 +170,7 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     private void rejectKafkaOptions() {
-        for (String option : List.of("--strict-order", "--shards", "--compression", "--kubernetes")) {
+        for (String option : List.of("--strict-order", "--shards", "--compression", "--kubernetes", "--secure")) {
             if (broker != Broker.KAFKA && command.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw UsageError.of(command, option + " needs Kafka Connect. Omit it with --broker " + broker + ".");
             }
@@ -219,15 +231,16 @@ public final class InitCommand implements Callable<Integer> {
                 .getOut()
                 .printf(
                         """
-                Wrote sql/, schema.properties, %6$s, %7$s, %1$s and %2$s to %3$s.
+                Wrote the pipeline's files to %3$s.
                 Rows inserted into %4$s will be published to %5$s<aggregate_type>.
 
                 Next steps, in that folder:
-                1. Compare %6$s with your server's settings.
-                2. Export %8$sDB_HOST, %8$sDB_PORT and %8$sDB_NAME, and three new passwords:
+                1. Export %8$sDB_HOST, %8$sDB_PORT and %8$sDB_NAME, and three new passwords:
                      %8$sDB_PASSWORD, %8$sMONITOR_PASSWORD, %8$sMAINTENANCE_PASSWORD
-                3. Install the schema as the database's owner:
-                     outboxctl schema apply . --set-passwords --writer your_application --jdbc-url "$JDBC_URL"
+                2. Ask your DBA to compare %6$s with the server's settings, and to create the roles with those passwords:
+                     psql -d DATABASE -f dba.sql%10$s
+                3. Install the schema as the database's owner. A superuser can add --set-passwords instead of running dba.sql.
+                     outboxctl schema apply . --writer your_application --jdbc-url "$JDBC_URL"
                 4. Add %7$s to each Connect worker's configuration, and restart it with
                    the plugin and the four %8$sDB_* variables.
                 5. Export CONNECT_URL and KAFKA_BOOTSTRAP_SERVERS, and deploy the connector:
@@ -248,6 +261,7 @@ public final class InitCommand implements Callable<Integer> {
                         ServerFiles.POSTGRES,
                         ServerFiles.WORKER,
                         pipeline.variablePrefix(),
-                        names.name());
+                        names.name(),
+                        secure == null ? "" : SecuredFiles.NEXT_STEP);
     }
 }

@@ -2,6 +2,8 @@ package io.outboxcdc.cli.init;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.operations.schema.Logins;
 import io.outboxcdc.operations.schema.SchemaFile;
@@ -52,10 +54,16 @@ record PipelineFiles(
             files.putAll(new DebeziumServerFiles(names, broker).render(connector(home, shards().get(0))));
         }
         files.put(MONITOR, monitor());
+        files.put(ServerFiles.DBA, ServerFiles.dba(names));
         files.put(SchemaFile.NAME, new SchemaFile(names, sqlSettings()).text());
 
         files.put(ServerFiles.POSTGRES, ServerFiles.postgres(shards().size()));
         return files;
+    }
+
+    /** The pipeline as one shard. The names of the other shards' topics begin with its names. */
+    Pipeline unsharded(Path home) throws IOException {
+        return Pipeline.of(ConnectClient.settings(connector(home, Shard.of(names.slot()))));
     }
 
     String variablePrefix() {
@@ -122,6 +130,8 @@ record PipelineFiles(
                 # Slot monitor for the pipeline %1$s. All options: docs/reference/slot-monitor.md
                 # To watch another pipeline, add its name to "databases" and copy its database.* lines here.
                 state.file=%1$s-monitor.state
+                # With a token, the page also lists dead letters and held aggregates, and finds events.
+                http.token=${env:%2$sMONITOR_TOKEN:-}
 
                 databases=%1$s
                 database.%1$s.jdbc.url=jdbc:postgresql://${env:%2$sDB_HOST}:${env:%2$sDB_PORT}/${env:%2$sDB_NAME}
@@ -131,7 +141,7 @@ record PipelineFiles(
                 %5$s
 
                 # The monitor deletes expired events if %2$sMAINTENANCE_PASSWORD is set.
-                # outboxctl schema apply --set-passwords creates the login, as does:
+                # dba.sql creates the login, as does outboxctl schema apply --set-passwords, or:
                 #   CREATE ROLE %8$s LOGIN IN ROLE %9$s;
                 database.%1$s.upkeep.user=${env:%2$sMAINTENANCE_PASSWORD:+%8$s}
                 database.%1$s.upkeep.password=${env:%2$sMAINTENANCE_PASSWORD:-}

@@ -1,9 +1,19 @@
 package io.outboxcdc.cli.init;
 
+import io.outboxcdc.operations.schema.Logins;
+import io.outboxcdc.sql.PipelineNames;
+
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The settings that a pipeline needs on existing Connect workers and on the PostgreSQL server. */
@@ -11,6 +21,7 @@ final class ServerFiles {
 
     static final String WORKER = "connect-worker.properties";
     static final String POSTGRES = "postgresql.conf";
+    static final String DBA = "dba.sql";
 
     private ServerFiles() {}
 
@@ -62,6 +73,30 @@ final class ServerFiles {
                 #max_replication_slots = %2$d
                 #max_wal_senders = %2$d
                 """.formatted(slots, 8 + 2 * slots);
+    }
+
+    static String dba(PipelineNames names) throws IOException {
+        Map<String, String> values = new HashMap<>(Map.of(
+                "name",
+                names.name(),
+                "variable",
+                Logins.variablePrefix(names),
+                "schema",
+                names.outbox().schema(),
+                "inbox_schema",
+                names.inbox().schema()));
+        List.of("owner", "writer", "cdc", "monitor", "maintenance").forEach(kind -> values.put(kind, names.role(kind)));
+        List.of("owner", "consumer").forEach(kind -> values.put("inbox_" + kind, names.inboxRole(kind)));
+        return template(DBA, values);
+    }
+
+    /** A bundled script, with each {@code @key@} replaced. */
+    static String template(String name, Map<String, String> values) throws IOException {
+        try (InputStream script = Objects.requireNonNull(ServerFiles.class.getResourceAsStream(name))) {
+            return Pattern.compile("@([a-z_]+)@")
+                    .matcher(new String(script.readAllBytes(), StandardCharsets.UTF_8))
+                    .replaceAll(key -> Matcher.quoteReplacement(Objects.requireNonNull(values.get(key.group(1)))));
+        }
     }
 
     private static String lines(List<String> shipped, String prefixes) {

@@ -3,6 +3,7 @@ package io.outboxcdc.cli.maintain;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.deadletter.KeptRows;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.MissingGrant;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.model.Pipeline;
@@ -11,6 +12,7 @@ import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
@@ -25,11 +27,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -61,6 +64,9 @@ public final class MaintainCommand implements Callable<Integer> {
 
     @Mixin
     private PipelineArguments pipeline = new PipelineArguments();
+
+    @Mixin
+    private CommandOutput output = new CommandOutput();
 
     @Option(
             names = "--table",
@@ -104,7 +110,7 @@ public final class MaintainCommand implements Callable<Integer> {
     private int maintain(
             Connection connection, List<TableId> outboxes, Optional<Pipeline> connector, boolean readsLetters)
             throws InterruptedException {
-        PrintWriter out = command.commandLine().getOut();
+        Map<String, List<String>> steps = new LinkedHashMap<>();
         List<String> failures = new ArrayList<>();
         for (TableId outbox : outboxes) {
             TableName table = new TableName(outbox.schema(), outbox.name());
@@ -113,21 +119,25 @@ public final class MaintainCommand implements Callable<Integer> {
                 if (readsLetters) {
                     readLetters(connection, outbox, connector);
                 }
-                round(connection, database.address(), table).forEach(step -> out.println(prefix + step));
+                List<String> done = round(connection, database.address(), table).stream()
+                        .map(UpkeepStep::toString)
+                        .toList();
+                done.forEach(step -> output.text().println(prefix + step));
+                steps.put(table.toString(), done);
             } catch (SQLException e) {
                 failures.add(failure(table.toString(), e));
             }
         }
-        out.flush();
+        output.put("steps", steps);
         if (!failures.isEmpty()) {
             throw new CommandFailure(String.join("\n", failures));
         }
-        return 0;
+        return output.finish("maintained", 0);
     }
 
     private String failure(String table, SQLException cause) {
         return "maintenance of " + table + " in " + database.address() + " failed: " + SqlErrors.firstLine(cause)
-                + remedy(cause);
+                + remedy(cause) + MissingGrant.of(database.address(), cause, false);
     }
 
     private void warn(String message) {

@@ -92,7 +92,7 @@ final class SchemaApplyCommand implements Callable<Integer> {
                 return output.finish("dry-run", 0);
             }
             upgrade.apply(plan);
-            logins.apply(connection);
+            logins.apply(connection, address);
             loginSteps.forEach(step -> output.say("Done: " + step));
             SchemaReport.print(SchemaPlan.read(connection, plan.names(), Map.of(), Optional.empty()), output);
             return output.finish("applied", 0);

@@ -2,6 +2,7 @@ package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.operations.slot.SlotConnector;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -19,16 +20,15 @@ final class ConnectorArgument {
     @Option(
             names = "--connector",
             paramLabel = "NAME",
-            defaultValue = "outbox",
-            description = "Connector that reads the slot (default: ${DEFAULT-VALUE}).")
-    private String connector = "";
+            description = "Connector that reads the slot" + ConnectArgument.DEFAULT_CONNECTOR)
+    private @Nullable String connector;
 
     boolean isGiven() {
         return connect.isGiven();
     }
 
     SlotConnector get() {
-        return named(connector);
+        return named(connect.connector(connector));
     }
 
     /** Another connector of the same cluster. */

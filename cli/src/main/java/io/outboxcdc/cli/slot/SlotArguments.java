@@ -5,6 +5,7 @@ import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.RecoveryKafka;
@@ -44,6 +45,9 @@ final class SlotArguments {
 
     @Mixin
     private ConnectorArgument connector = new ConnectorArgument();
+
+    @Mixin
+    private CommandOutput output = new CommandOutput();
 
     @Option(
             names = "--without-connector",
@@ -93,8 +97,11 @@ final class SlotArguments {
         try (Connection connection = address.connect()) {
             SlotChange change = new SlotChange(connection, address, slot, tables, this::reader);
             SlotChange.Plan plan = change.plan(reader, request);
-            SlotReport report = new SlotReport(
-                    command.commandLine().getOut(), slot, reader.isEmpty() && change.usesDebeziumServer());
+            SlotReport report = new SlotReport(output.text(), slot, reader.isEmpty() && change.usesDebeziumServer());
+            output.put("slot", slot);
+            output.put("server", plan.found().server().identifier());
+            output.put("lossless", plan.loss().isNone());
+            output.put("loss", plan.loss().toString());
             report.found(address, plan.found());
             report.cost(plan.operation(), plan.found(), plan.loss());
             SlotChange.refuse(slot, plan.blockers());
@@ -114,7 +121,7 @@ final class SlotArguments {
                     replay.isPresent() && !replay.get().rehearsal().refused().isEmpty();
             if (confirm == null) {
                 report.dryRun(plan.operation(), plan.found(), !plan.loss().isNone() || refuses);
-                return 0;
+                return output.finish("dry-run", 0);
             }
             if (refuses && !acceptLoss) {
                 throw new CommandFailure(
@@ -122,7 +129,7 @@ final class SlotArguments {
                                 + " is unchanged: the outbox rejects the events listed above. Change its constraints, or pass --accept-loss.");
             }
             report.done(plan.operation(), change.apply(plan, replay, report::progress), plan.loss());
-            return 0;
+            return output.finish("done", 0);
         } catch (CannotVerifyException e) {
             throw new CommandFailure(
                     "Slot " + slot + " is unchanged. " + e.getMessage()

@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.MissingGrant;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
@@ -160,7 +161,9 @@ final class SlotRecoverCommand implements Callable<Integer> {
             target.lock().acquire(connection);
             return recover(new RecoveryPlanner(connection, target, options, new ProgressLog(output.text())));
         } catch (SQLException | CannotVerifyException e) {
-            String cause = e instanceof SQLException sql ? SqlErrors.firstLine(sql) : e.getMessage();
+            String cause = e instanceof SQLException sql
+                    ? SqlErrors.firstLine(sql) + MissingGrant.of(address, sql, false)
+                    : e.getMessage();
             throw new CommandFailure("Cannot recover slot " + target.slot() + " in " + address + ": " + cause, e);
         }
     }

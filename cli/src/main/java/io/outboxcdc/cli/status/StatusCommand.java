@@ -3,7 +3,9 @@ package io.outboxcdc.cli.status;
 import io.outboxcdc.admin.internal.health.StatusObserver;
 import io.outboxcdc.admin.internal.health.StatusRequest;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.read.KafkaReader;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
@@ -58,8 +61,11 @@ public final class StatusCommand implements Callable<Integer> {
     @Mixin
     private CommandOutput output = new CommandOutput();
 
-    @Option(names = "--connector", paramLabel = "NAME", description = "Connector name (default: ${DEFAULT-VALUE}).")
-    private String connector = "outbox";
+    @Option(
+            names = "--connector",
+            paramLabel = "NAME",
+            description = "Connector name" + ConnectArgument.DEFAULT_CONNECTOR)
+    private @Nullable String connector;
 
     @Option(
             names = "--slot",
@@ -96,7 +102,9 @@ public final class StatusCommand implements Callable<Integer> {
         DatabaseAddress address = database.address();
         Map<String, String> client = new HashMap<>();
         if (kafka.areGiven()) {
-            timeout.applyTo(kafka.client()).forEach((key, value) -> client.put(key.toString(), value.toString()));
+            Properties given = timeout.applyTo(kafka.client());
+            KafkaClients.withTimeout(given, KafkaReader.firstContactTimeout(given))
+                    .forEach((key, value) -> client.put(key.toString(), value.toString()));
         }
         Optional<ConnectTarget> cluster =
                 connect.isGiven() ? Optional.of(connect.target(Set.of(), client)) : Optional.empty();
@@ -105,7 +113,7 @@ public final class StatusCommand implements Callable<Integer> {
                 address,
                 cluster,
                 client,
-                connector,
+                connect.connector(connector),
                 Optional.ofNullable(slot),
                 Optional.ofNullable(table),
                 timeout.value()))) {

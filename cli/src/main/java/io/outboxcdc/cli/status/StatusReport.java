@@ -13,6 +13,7 @@ import io.outboxcdc.admin.internal.state.TimeLag;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.console.CommandOutput;
 
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,10 +46,9 @@ final class StatusReport {
             figures.put("lag_seconds", lag.seconds());
             figures.put("lag_at_least", lag.atLeast());
             figures.put("retained_bytes", slot.measures().retainedBytes());
-            lines.add("  Lag        %s%s; slot %s retains %s of WAL"
+            lines.add("  Lag        %s; slot %s retains %s of WAL"
                     .formatted(
-                            lag.atLeast() ? "at least " : "",
-                            Words.duration(lag.seconds()),
+                            lag(lag),
                             slot.expected().slot(),
                             Words.bytes(slot.measures().retainedBytes())));
         }
@@ -93,6 +93,14 @@ final class StatusReport {
         int exitCode = verdict == Health.HEALTHY ? 0 : verdict == Health.UNKNOWN ? 4 : 3;
         return output.finish(
                 verdict.name().toLowerCase(Locale.ROOT), sample.server().value().isEmpty() ? 1 : exitCode);
+    }
+
+    /** A lower bound of a few seconds only tells how long this command has been sampling. */
+    static String lag(TimeLag lag) {
+        if (lag.atLeast() && lag.seconds() < Duration.ofMinutes(1).toSeconds()) {
+            return "unknown, because the slot was already behind at the first sample";
+        }
+        return (lag.atLeast() ? "at least " : "") + Words.duration(lag.seconds());
     }
 
     /** Suggests the database's other slots. A missing slot that nothing refers to is more likely a wrong name than a lost slot. */

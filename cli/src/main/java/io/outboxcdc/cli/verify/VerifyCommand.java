@@ -57,6 +57,9 @@ public final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private FullOption full = new FullOption();
 
+    @Mixin
+    private CommandOutput output = new CommandOutput();
+
     @Option(
             names = "--json",
             paramLabel = "FILE",
@@ -73,6 +76,12 @@ public final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (output.isJson()) {
+            if (json != null && !json.equals(STANDARD_OUTPUT)) {
+                throw UsageError.of(command, "pass either --output json or --json FILE.");
+            }
+            json = STANDARD_OUTPUT;
+        }
         truncateJsonFile();
         VerifyOptions options = arguments.options(kafka.client());
         PrintWriter out = command.commandLine().getOut();

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.MissingGrant;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 
 import java.sql.SQLException;
@@ -19,7 +20,9 @@ public class OperationException extends RuntimeException {
     public OperationException(DatabaseAddress address, SQLException cause, String privilegeAdvice) {
         this(
                 "Database " + address + ": " + SqlErrors.firstLine(cause)
-                        + (SqlErrors.lacksPrivilege(cause) ? ". " + privilegeAdvice : ""),
+                        + (SqlErrors.lacksPrivilege(cause)
+                                ? ". " + privilegeAdvice + MissingGrant.of(address, cause, false)
+                                : ""),
                 cause);
     }
 }

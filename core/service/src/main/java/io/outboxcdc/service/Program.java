@@ -2,7 +2,9 @@ package io.outboxcdc.service;
 
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
@@ -11,6 +13,7 @@ import java.util.stream.Stream;
 public final class Program {
 
     private static final int USAGE = 2;
+    private static final String CHECK = "--check";
 
     private Program() {}
 
@@ -30,17 +33,34 @@ public final class Program {
         Running from(ConfigurationFile configuration) throws ConfigurationException, IOException, SQLException;
     }
 
+    /** Validates a configuration without contacting a server. */
+    @FunctionalInterface
+    public interface Check {
+        void of(ConfigurationFile configuration) throws ConfigurationException, IOException;
+    }
+
+    /** Like the other {@code run}, for a program without {@code --check}. */
+    public static void run(String program, String[] arguments, List<Endpoint> endpoints, Start start)
+            throws InterruptedException {
+        run(program, arguments, endpoints, Optional.empty(), start);
+    }
+
     /**
      * Runs the program. Exits with code 2 for invalid arguments, and with 1 if startup fails.
      *
      * @param program the name of the installed command
      */
     @SuppressWarnings("SystemOut") // before there is a log
-    public static void run(String program, String[] arguments, List<Endpoint> endpoints, Start start)
+    public static void run(
+            String program, String[] arguments, List<Endpoint> endpoints, Optional<Check> check, Start start)
             throws InterruptedException {
         DriverLog.withholdUrls();
+        String usage = ProgramArguments.usage(program, endpoints)
+                + (check.isPresent() ? "\n" + CHECK + " validates the configuration and exits." : "");
+        List<String> rest = new ArrayList<>(List.of(arguments));
+        boolean checks = check.isPresent() && rest.remove(CHECK);
         if (Stream.of(arguments).anyMatch(Set.of("--help", "-h")::contains)) {
-            System.out.println(ProgramArguments.usage(program, endpoints));
+            System.out.println(usage);
             return;
         }
         if (Stream.of(arguments).anyMatch(Set.of("--version", "-V")::contains)) {
@@ -49,13 +69,18 @@ public final class Program {
         }
         ProgramArguments parsed;
         try {
-            parsed = ProgramArguments.parse(List.of(arguments), endpoints, System.getenv());
+            parsed = ProgramArguments.parse(rest, endpoints, System.getenv());
         } catch (IllegalArgumentException e) {
-            System.err.println(ProgramArguments.usage(program, endpoints) + "\n" + e.getMessage());
+            System.err.println(usage + "\n" + e.getMessage());
             System.exit(USAGE);
             return;
         }
         try {
+            if (checks) {
+                check.orElseThrow().of(parsed.configuration());
+                System.out.println("The configuration is valid.");
+                return;
+            }
             Running running = start.from(parsed.configuration());
             Runtime.getRuntime().addShutdownHook(new Thread(running.end, "shutdown"));
             System.out.println(running.greeting);

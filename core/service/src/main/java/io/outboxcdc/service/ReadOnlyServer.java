@@ -42,16 +42,17 @@ public final class ReadOnlyServer implements AutoCloseable {
          * @throws IOException when a page cannot be read; the client then gets no response
          */
         Answer at(String path, @Nullable String accept) throws IOException;
+
+        /** The response of a site that needs more of the request. */
+        default Answer at(Request request) throws IOException {
+            return at(request.path(), request.accept());
+        }
     }
 
     private ReadOnlyServer(HttpServer server, Site site) {
         this.server = server;
         this.site = site;
-        this.threads = Executors.newCachedThreadPool(work -> {
-            Thread thread = new Thread(work, "http");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.threads = Executors.newCachedThreadPool(Daemons.named("http"));
     }
 
     /**
@@ -105,9 +106,7 @@ public final class ReadOnlyServer implements AutoCloseable {
             String method = exchange.getRequestMethod();
             boolean reads = method.equals("GET") || method.equals("HEAD");
             Answer answer = reads
-                    ? site.at(
-                            exchange.getRequestURI().getPath(),
-                            exchange.getRequestHeaders().getFirst("Accept"))
+                    ? site.at(Request.of(exchange))
                     : Answer.text(NOT_ALLOWED, "Only GET and HEAD are supported.\n");
             Headers headers = exchange.getResponseHeaders();
             headers.set("Content-Type", answer.contentType());

@@ -59,9 +59,13 @@ class ReferencePageTest {
                 | `--jdbc-url` | `JDBC_URL`, `PGUSER`, `PGPASSWORD`; without any URL, `PGHOST`, `PGPORT`, `PGDATABASE` | `jdbc.url`, `jdbc.user`, `jdbc.password` |
                 | `--bootstrap-servers`, `--kafka-config` | `KAFKA_BOOTSTRAP_SERVERS` | `kafka.<client property>` |
                 | `--connect-url`, `--connect-user` | `CONNECT_URL`, `CONNECT_USER`, `CONNECT_PASSWORD` | `connect.url`, `connect.user`, `connect.password` |
+                | `--connector` | `OUTBOX_CONNECTOR` | `connector` |
+
+                If no connector is named, a command uses `outbox` if a connector or slot has that name, and otherwise the database's only pipeline.
+                `--slot` and `--table` turn that search off.
 
                 `up` prints [shell assignments](../tutorial/first-event.md#1-start-a-pipeline); the password and `POSTGRES_PID` appear only for the embedded database.
-                `demo` without `--exit` prints `MONITOR_URL` to stderr after the first event. Both print alerts to stderr.
+                `demo` without `--exit` prints `MONITOR_URL` and `MONITOR_PAGE`, a link with the page's token, to stderr after the first event. Both print alerts to stderr.
                 """);
         List<CommandLine> commands = commands(root).toList();
         commands.forEach(ReferencePageTest::omitWhatAllCommandsShare);

@@ -73,4 +73,10 @@ public enum PostgresVersion implements PgBinaryResolver {
             }
         }
     }
+
+    /** Starts a server that a connector can read. */
+    public EmbeddedServer startForReplication() throws IOException {
+        return EmbeddedServer.start(
+                server().setServerConfig("wal_level", "logical").setServerConfig("track_commit_timestamp", "on"));
+    }
 }

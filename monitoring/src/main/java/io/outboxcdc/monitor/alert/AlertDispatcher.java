@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
+import io.outboxcdc.service.Daemons;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,11 +34,7 @@ public final class AlertDispatcher implements AutoCloseable {
                 0,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(1),
-                round -> {
-                    Thread made = new Thread(round, "slot-monitor-" + delivery.name());
-                    made.setDaemon(true);
-                    return made;
-                },
+                Daemons.named("slot-monitor-" + delivery.name()),
                 new DiscardPolicy());
     }
 

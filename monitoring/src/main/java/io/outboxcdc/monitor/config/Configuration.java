@@ -23,6 +23,7 @@ public record Configuration(
         Duration sampleInterval,
         String httpAddress,
         int httpPort,
+        Optional<String> httpToken,
         Path stateFile,
         List<DatabaseTarget> databases,
         List<ConnectTarget> clusters,

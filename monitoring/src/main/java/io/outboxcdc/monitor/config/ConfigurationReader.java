@@ -96,10 +96,16 @@ public final class ConfigurationReader {
         if (interval.compareTo(SHORTEST_INTERVAL) < 0) {
             entries.problem(Option.SAMPLE_INTERVAL.key() + " must be at least 100ms");
         }
+        Optional<String> token = entries.optional(Option.HTTP_TOKEN);
+        if (token.filter(text -> !text.matches("\\p{Graph}{16,}")).isPresent()) {
+            entries.problem(Option.HTTP_TOKEN.key()
+                    + " needs at least 16 ASCII characters and no space; use the output of: openssl rand -hex 16");
+        }
         return new Configuration(
                 interval,
                 entries.text(Option.HTTP_ADDRESS),
                 entries.port(Option.HTTP_PORT),
+                token,
                 Path.of(entries.text(Option.STATE_FILE)),
                 targets,
                 connect,

@@ -15,6 +15,11 @@ enum Option {
             "127.0.0.1",
             "Listen address for the page and metrics; 0.0.0.0 for all interfaces."),
     HTTP_PORT("http.port", Kind.NUMBER, "8090", "Listen port; 0 picks a free one."),
+    HTTP_TOKEN(
+            "http.token",
+            Kind.SECRET,
+            "",
+            "Enables the page's lists and event lookups for those who know it; at least 16 characters."),
     STATE_FILE("state.file", Kind.TEXT, "slot-monitor.state", "File that holds the monitor's state across restarts."),
 
     DATABASES("databases", Kind.NAMES, null, "Comma-separated labels of the databases to monitor."),

@@ -1,6 +1,5 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.health.Health;
 import io.outboxcdc.admin.internal.health.Stage;
@@ -8,17 +7,25 @@ import io.outboxcdc.admin.internal.metric.Measurement;
 import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.monitor.alert.Alert;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The dead-letter reasons and suggested commands on the page. */
 record Overview(View view) {
+    private static final String RECOVER = "outboxctl slot recover --dry-run";
+
+    /** The states that also cause a failed task, missing heartbeats and the like, and that one command repairs. */
+    private static final Set<SlotState> NEED_RECOVERY =
+            EnumSet.of(SlotState.MISSING, SlotState.LOST, SlotState.OFFSET_GAP);
 
     Map<String, Long> deadLetters(ExpectedSlot slot) {
         Map<String, Long> byReason = new TreeMap<>();
@@ -33,29 +40,27 @@ record Overview(View view) {
      * alerts with the same command have the same cause.
      */
     String command(Alert alert) {
-        Optional<SlotStatus> slot = slotOf(alert);
-        Optional<String> name =
-                slot.flatMap(found -> found.expected().connector()).map(ExpectedSlot.ConnectorRef::name);
+        Optional<SlotStatus> slot = slotOf(alert.labels());
+        boolean needsRecovery = slot.filter(
+                        found -> NEED_RECOVERY.contains(found.finding().state()))
+                .isPresent();
 
         boolean paused = slot.filter(found -> Stage.slot(found.finding()).health() != Health.FAILING)
                 .flatMap(found -> found.observation().connectorFacts())
-                .filter(found -> found.state().equals("PAUSED"))
+                .filter(found -> found.state().matches("PAUSED|STOPPED"))
                 .isPresent();
         String command = switch (alert.rule()) {
-            case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED, AGGREGATES_HELD ->
-                "outboxctl deadletters list";
+            case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED -> "outboxctl deadletters list";
+            case AGGREGATES_HELD -> "outboxctl holds list";
             case INBOX_PARKED ->
                 forEach("outboxctl inbox list", view.parkedInboxes().getOrDefault(alert.group(), List.of()).stream());
             case PARTITIONS_SHORT, PARTITIONS_END_SOON, UPKEEP_FAILING ->
-                forEach("outboxctl maintain", concerned(alert).map(Overview::outbox));
-            case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, EVENTS_OWED -> "outboxctl slot recover --dry-run";
-            default ->
-                paused
-                        ? "curl -X PUT \"${CONNECT_URL%/}" + ConnectClient.path(name.orElseThrow()) + "/resume\""
-                        : "outboxctl doctor";
+                forEach("outboxctl maintain", concerned(alert.labels()).map(Overview::outbox));
+            case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, EVENTS_OWED, EVENTS_MISSING -> RECOVER;
+            default -> needsRecovery ? RECOVER : paused ? "outboxctl resume" : "outboxctl doctor";
         };
         boolean needsKafka = command.matches("outboxctl (deadletters|slot recover|doctor).*");
-        return concerned(alert)
+        return concerned(alert.labels())
                 .findFirst()
                 .map(found -> CommandHints.of(found.expected())
                         .complete(
@@ -64,16 +69,27 @@ record Overview(View view) {
     }
 
     /** The alert's slot, or else all slots of its database or Connect cluster. */
-    private Stream<SlotStatus> concerned(Alert alert) {
-        return slotOf(alert)
-                .map(Stream::of)
-                .orElseGet(() -> view.snapshot().slots().stream()
-                        .filter(slot -> alert.labels().containsKey("database")
-                                ? slot.expected().database().equals(alert.group())
-                                : slot.expected()
-                                        .connector()
-                                        .filter(connector -> connector.cluster().equals(alert.group()))
-                                        .isPresent()));
+    private Stream<SlotStatus> concerned(Map<String, String> labels) {
+        return view.snapshot().slots().stream().filter(slot -> isAbout(labels, slot.expected()));
+    }
+
+    private static boolean isAbout(Map<String, String> labels, ExpectedSlot slot) {
+        return labels.containsKey("database")
+                ? slot.database().equals(labels.get("database"))
+                        && slot.slot().equals(labels.getOrDefault("slot", slot.slot()))
+                : slot.connector()
+                        .filter(connector -> connector.cluster().equals(labels.get("cluster"))
+                                && connector.name().equals(labels.getOrDefault("connector", connector.name())))
+                        .isPresent();
+    }
+
+    /** The pipelines that an alert with these labels is about. A database without slots counts as one. */
+    List<String> pipelines(Map<String, String> labels) {
+        List<String> keys = concerned(labels)
+                .map(slot -> slot.expected().pipelineKey())
+                .distinct()
+                .toList();
+        return keys.isEmpty() ? Stream.ofNullable(labels.get("database")).toList() : keys;
     }
 
     private static TableId outbox(SlotStatus slot) {
@@ -94,21 +110,12 @@ record Overview(View view) {
     }
 
     String subject(Alert alert) {
-        return slotOf(alert).map(slot -> slot.expected().key()).orElse(alert.group());
+        return slotOf(alert.labels()).map(slot -> slot.expected().key()).orElse(alert.group());
     }
 
-    private Optional<SlotStatus> slotOf(Alert alert) {
-        return view.snapshot().slots().stream()
-                .filter(slot -> slot.expected()
-                                .key()
-                                .equals(alert.group() + "/" + alert.labels().get("slot"))
-                        || slot.expected()
-                                .connector()
-                                .filter(connector -> connector
-                                        .toString()
-                                        .equals(alert.group() + "/"
-                                                + alert.labels().get("connector")))
-                                .isPresent())
+    private Optional<SlotStatus> slotOf(Map<String, String> labels) {
+        return concerned(labels)
+                .filter(slot -> labels.containsKey("slot") || labels.containsKey("connector"))
                 .findFirst();
     }
 

@@ -15,6 +15,8 @@ enum PageFile {
     STYLE("/page.css", "page.css", "text/css; charset=utf-8"),
     SCRIPT("/page.js", "page.js", "text/javascript; charset=utf-8"),
     CHARTS("/charts.js", "charts.js", "text/javascript; charset=utf-8"),
+    LISTS("/lists.js", "lists.js", "text/javascript; charset=utf-8"),
+    OVERVIEW("/overview.js", "overview.js", "text/javascript; charset=utf-8"),
     CHART_SCRIPT("/uPlot.js", "dist/uPlot.iife.min.js", "text/javascript; charset=utf-8"),
     CHART_STYLE("/uPlot.css", "dist/uPlot.min.css", "text/css; charset=utf-8");
 

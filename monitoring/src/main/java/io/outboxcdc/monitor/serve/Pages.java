@@ -3,6 +3,7 @@ package io.outboxcdc.monitor.serve;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.service.Answer;
 import io.outboxcdc.service.ReadOnlyServer;
+import io.outboxcdc.service.Request;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -10,7 +11,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -29,15 +32,23 @@ public record Pages(Supplier<View> view, InstantSource clock, Instant started, D
 
     @Override
     public Answer at(String path, @Nullable String accept) throws IOException {
+        return at(new Request(path, Map.of(), accept, ""));
+    }
+
+    /** The detail has the charts of all pipelines, unless the parameter {@code pipeline} selects one. */
+    @Override
+    public Answer at(Request request) throws IOException {
+        String path = request.path();
+        Predicate<String> charted = key -> key.equals(request.query().getOrDefault("pipeline", key));
         View now = view.get();
         return switch (path) {
-            case "/metrics" -> Answer.metrics(Exposition.of(now.measurements()), accept);
+            case "/metrics" -> Answer.metrics(Exposition.of(now.measurements()), request.accept());
             case "/api/status" -> status(now);
             case "/health/live" -> live(now.snapshot().time());
             case "/health/ready" -> Answer.health("ready", String.join("\n", silent(now.readiness())));
             default -> {
                 Optional<ChartRange> range = ChartRange.of(path, DETAIL);
-                yield range.isPresent() ? Answer.ok(JSON, StatusJson.detail(now, range.get())) : page(path);
+                yield range.isPresent() ? Answer.ok(JSON, StatusJson.detail(now, range.get(), charted)) : page(path);
             }
         };
     }

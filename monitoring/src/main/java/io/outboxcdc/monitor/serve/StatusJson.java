@@ -23,6 +23,7 @@ import io.outboxcdc.monitor.alert.Alert;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The last sample as JSON. The status is a stable API, while the detail is only for the monitor's page. */
 final class StatusJson {
@@ -104,17 +105,19 @@ final class StatusJson {
         }
     }
 
-    /** The page's additional data, with charts for this range. */
-    static String detail(View view, ChartRange range) {
+    /** The page's additional data, with charts for this range and for the pipelines whose keys are {@code charted}. */
+    static String detail(View view, ChartRange range, Predicate<String> charted) {
         ObjectNode detail = JSON.createObjectNode();
         detail.put("time", view.snapshot().time().toEpochMilli());
         Overview overview = new Overview(view);
         detail.put("verdict", view.health().verdict().name());
         detail.set("pipelines", JSON.valueToTree(view.health().pipelines()));
         detail.set("conditions", JSON.valueToTree(view.health().alerts()));
+        new PipelineRows(view).addTo(detail.putArray("overview"));
         ArrayNode slots = detail.putArray("slots");
         for (SlotStatus slot : view.snapshot().slots()) {
             ObjectNode json = slot(slots.addObject(), view, slot);
+            slot.expected().connector().ifPresent(connector -> json.put("connector", connector.toString()));
             json.put("since", slot.since().toEpochMilli());
             json.put(
                     "next",
@@ -144,6 +147,9 @@ final class StatusJson {
                     .ifPresent(facts -> facts.safeWalSize()
                             .ifPresent(safe ->
                                     json.put("wal_limit_bytes", slot.measures().retainedBytes() + safe)));
+            if (!charted.test(slot.expected().pipelineKey())) {
+                continue;
+            }
             for (String trend : List.of("lag", "rate")) {
                 points(
                         json.putArray(trend),
@@ -183,6 +189,15 @@ final class StatusJson {
             json.put("detail", alert.text());
             json.put("subject", overview.subject(alert));
             json.put("command", overview.command(alert));
+            overview.pipelines(alert.labels()).forEach(json.putArray("pipelines")::add);
+        }
+        ArrayNode resolved = detail.putArray("resolved");
+        for (Alert alert : view.resolved()) {
+            ObjectNode json = resolved.addObject()
+                    .put("name", alert.rule().alertName())
+                    .put("since", alert.since().toEpochMilli());
+            json.put("until", alert.resolved().orElseThrow().toEpochMilli());
+            overview.pipelines(alert.labels()).forEach(json.putArray("pipelines")::add);
         }
         return detail.toString();
     }

@@ -8,12 +8,17 @@ import io.outboxcdc.monitor.alert.Alert;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The data that the pages show: the last sample and what was derived from it. Immutable.
  *
  * @param histories for the charts
  * @param parkedInboxes the inboxes that have parked messages, by database
+ * @param resolved the latest alerts that have ended since the monitor started, newest first
  */
 public record View(
         Snapshot snapshot,
@@ -22,19 +27,40 @@ public record View(
         HealthReport health,
         Histories histories,
         Readiness readiness,
-        Map<String, List<TableId>> parkedInboxes) {
+        Map<String, List<TableId>> parkedInboxes,
+        List<Alert> resolved) {
+    private static final int RESOLVED_KEPT = 200;
 
     /** Before the first sample. */
-    public static final View NONE =
-            new View(Snapshot.NONE, List.of(), List.of(), HealthReport.NONE, Histories.NONE, Readiness.NONE, Map.of());
+    public static final View NONE = new View(
+            Snapshot.NONE,
+            List.of(),
+            List.of(),
+            HealthReport.NONE,
+            Histories.NONE,
+            Readiness.NONE,
+            Map.of(),
+            List.of());
 
     /** The view after another sample. */
     public View after(
             Snapshot next, List<Measurement> measured, List<Alert> raised, HealthReport report, Histories lines) {
-        return new View(next, measured, raised, report, lines, readiness.next(next), parkedInboxes);
+        Set<String> firing = raised.stream().map(Alert::key).collect(Collectors.toSet());
+        Stream<Alert> ended = alerts.stream()
+                .filter(alert -> !firing.contains(alert.key()))
+                .map(alert -> new Alert(alert.rule(), alert.labels(), "", "", alert.since(), Optional.of(next.time())));
+        return new View(
+                next,
+                measured,
+                raised,
+                report,
+                lines,
+                readiness.next(next),
+                parkedInboxes,
+                Stream.concat(ended, resolved.stream()).limit(RESOLVED_KEPT).toList());
     }
 
     public View withParked(Map<String, List<TableId>> inboxes) {
-        return new View(snapshot, measurements, alerts, health, histories, readiness, inboxes);
+        return new View(snapshot, measurements, alerts, health, histories, readiness, inboxes, resolved);
     }
 }

@@ -7,6 +7,7 @@ import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
+import io.outboxcdc.service.Daemons;
 import io.outboxcdc.sql.TableName;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.slf4j.Logger;
@@ -41,11 +42,7 @@ public final class UpkeepSchedule implements AutoCloseable {
     public UpkeepSchedule(Configuration configuration) {
         this.targets = configuration.upkeeps();
         this.letters = new LetterCheck(configuration);
-        this.threads = Executors.newScheduledThreadPool(targets.size(), work -> {
-            Thread thread = new Thread(work, APPLICATION_NAME);
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.threads = Executors.newScheduledThreadPool(targets.size(), Daemons.named(APPLICATION_NAME));
     }
 
     /** Runs the first rounds at once. */

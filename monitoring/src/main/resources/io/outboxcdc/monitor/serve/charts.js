@@ -70,6 +70,83 @@ function showCharts(card, slot) {
   card.querySelector(".wal").classList.toggle("no-limit", limit === null);
 }
 
+function forecast(slot) {
+  if (slot.eta_seconds !== null) return slot.eta_event + " in " + duration(slot.eta_seconds);
+  return slot.disk_known ? "no limit approaching" : "unknown: set wal.path or wal.volume";
+}
+
+function figures(slot) {
+  const list = slot.state === "MISSING" ? [] : [
+    ["WAL retained", bytes(slot.retained_bytes)],
+    ["WAL limit", slot.wal_limit_bytes ? bytes(slot.wal_limit_bytes) : "none"],
+    ["Unconfirmed", bytes(slot.unconfirmed_bytes)],
+    ["Delivery lag", lag(slot)],
+    ["Forecast", forecast(slot)],
+  ];
+  if (slot.heartbeat_age_seconds !== undefined) list.push(["Heartbeat age", duration(slot.heartbeat_age_seconds)]);
+  if (slot.dead_letters_per_minute !== undefined) {
+    list.push(["Dead letters per minute", slot.dead_letters_per_minute.toFixed(1)]);
+  }
+  if (slot.outbox) {
+    list.push(["Outbox", bytes(slot.outbox.bytes) + ", about " + count(slot.outbox.estimated_rows, "row")]);
+  }
+  if (slot.partitions) {
+    const last = slot.partitions[slot.partitions.length - 1].bounds.replace("FOR VALUES ", "");
+    list.push(["Partitions", slot.partitions.length + ", the last " + last]);
+  }
+  return list;
+}
+
+function slotKey(slot) {
+  return slot.database + "/" + slot.slot;
+}
+
+/** `explained` is whether an alert above already gives the cause and the repair. */
+function showSlot(slot, explained) {
+  const key = slotKey(slot);
+  let card = document.querySelector(`article[data-key="${CSS.escape(key)}"]`);
+  if (!card) {
+    card = element("article");
+    card.dataset.key = key;
+    card.tabIndex = 0;
+    const plots = element("div", "charts");
+    for (const [name, caption] of Object.entries(CHART_TITLES)) {
+      const figure = element("figure");
+      figure.append(element("figcaption", "", caption), element("div", "chart " + name));
+      plots.append(figure);
+    }
+    card.append(element("div", "words"), plots);
+    byId("slots").append(card);
+  }
+  const title = element("div", "title");
+  const state = element("span", "quiet");
+  state.append(element("span", "state " + tone(slot.state), slot.state), " for " + duration(Math.max(0, Date.now() - slot.since) / 1000));
+  title.append(element("h3", "", key), state);
+  const words = [title];
+  if (!explained) words.push(element("p", "cause", slot.cause.replace(/\.?$/, ".")));
+  if (!explained && slot.next) words.push(element("p", "next", slot.next));
+  const numbers = element("dl");
+  for (const [name, value] of figures(slot)) {
+    const pair = element("div");
+    pair.append(element("dt", "", name), element("dd", "", value));
+    numbers.append(pair);
+  }
+  words.push(numbers);
+  const reasons = Object.entries(slot.dead_letter_reasons).map(([reason, letters]) => letters + " " + reason);
+  if (reasons.length) words.push(element("p", "reasons middling", "Unresolved dead letters: " + reasons.join(", ")));
+  card.setAttribute("aria-label", key + " " + slot.state);
+  replaceChildren(card.querySelector(".words"), words);
+  if (slot.rate) showCharts(card, slot);
+}
+
+function removeCard(card) {
+  card.querySelectorAll(".chart").forEach(holder => {
+    charts.get(holder)?.destroy();
+    charts.delete(holder);
+  });
+  card.remove();
+}
+
 addEventListener("resize", () => charts.forEach(chart =>
   chart.setSize({ width: chart.root.parentElement.clientWidth, height: 170 })));
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => charts.forEach(chart => chart.redraw()));

@@ -11,13 +11,37 @@ const REFRESH_MS = 2000;
 const STALE_MS = 30000;
 const FLOWING = ["OK"];
 const MIDDLING = ["CATCHING_UP", "HELD_BY_TRANSACTION", "BACKPRESSURE", "UNKNOWN"];
-const range = document.getElementById("range");
+const byId = id => document.getElementById(id);
+const range = byId("range");
+let selected;
 
 function element(name, className, text) {
   const made = document.createElement(name);
   if (className) made.className = className;
   if (text !== undefined) made.textContent = text;
   return made;
+}
+
+function link(target, text, className) {
+  const made = element("a", className, text);
+  made.href = target;
+  return made;
+}
+
+/** A click selects the whole command. The clipboard is available only on HTTPS and localhost. */
+function commandBox(command) {
+  const box = element("div", "command");
+  box.append(element("code", "", command));
+  if (navigator.clipboard) {
+    const copy = element("button", "", "Copy");
+    copy.addEventListener("click", () => navigator.clipboard.writeText(command).then(() => copy.textContent = "Copied"));
+    box.append(copy);
+  }
+  return box;
+}
+
+function time(value) {
+  return new Date(value).toLocaleString([], { dateStyle: "medium", timeStyle: "medium", hourCycle: "h23" });
 }
 
 function bytes(value) {
@@ -50,150 +74,107 @@ function tone(state) {
 function replaceChildren(parent, children) {
   const selection = getSelection();
   if (!selection.isCollapsed && parent.contains(selection.anchorNode)) return;
-  const focused = parent.contains(document.activeElement) ? document.activeElement.href : undefined;
+  const controls = () => [...parent.querySelectorAll("a, button, summary")];
+  const focused = controls().indexOf(document.activeElement);
+  const open = [...parent.querySelectorAll("details[open]")].map(details => details.dataset.key);
   parent.replaceChildren(...children);
-  if (focused) [...parent.querySelectorAll("a")].find(link => link.href === focused)?.focus();
-}
-
-function forecast(slot) {
-  if (slot.eta_seconds !== null) return slot.eta_event + " in " + duration(slot.eta_seconds);
-  return slot.disk_known ? "no limit approaching" : "unknown: set wal.path or wal.volume";
-}
-
-function figures(slot) {
-  const list = slot.state === "MISSING" ? [] : [
-    ["WAL retained", bytes(slot.retained_bytes)],
-    ["WAL limit", slot.wal_limit_bytes ? bytes(slot.wal_limit_bytes) : "none"],
-    ["Unconfirmed", bytes(slot.unconfirmed_bytes)],
-    ["Delivery lag", (slot.lag_at_least ? "at least " : "") + duration(slot.lag_seconds)],
-    ["Forecast", forecast(slot)],
-  ];
-  if (slot.heartbeat_age_seconds !== undefined) list.push(["Heartbeat age", duration(slot.heartbeat_age_seconds)]);
-  if (slot.dead_letters_per_minute !== undefined) {
-    list.push(["Dead letters per minute", slot.dead_letters_per_minute.toFixed(1)]);
-  }
-  if (slot.outbox) {
-    list.push(["Outbox", bytes(slot.outbox.bytes) + ", about " + count(slot.outbox.estimated_rows, "row")]);
-  }
-  if (slot.partitions) {
-    const last = slot.partitions[slot.partitions.length - 1].bounds.replace("FOR VALUES ", "");
-    list.push(["Partitions", slot.partitions.length + ", the last " + last]);
-  }
-  return list;
-}
-
-function showSlot(slot) {
-  const key = slot.database + "/" + slot.slot;
-  let card = document.querySelector(`article[data-key="${CSS.escape(key)}"]`);
-  if (!card) {
-    card = element("article");
-    card.dataset.key = key;
-    card.tabIndex = 0;
-    const plots = element("div", "charts");
-    for (const [name, caption] of Object.entries(CHART_TITLES)) {
-      const figure = element("figure");
-      figure.append(element("figcaption", "", caption), element("div", "chart " + name));
-      plots.append(figure);
-    }
-    card.append(element("div", "words"), plots);
-    document.getElementById("slots").append(card);
-  }
-  const title = element("div", "title");
-  const state = element("span", "quiet");
-  state.append(element("span", "state " + tone(slot.state), slot.state), " for " + duration(Math.max(0, Date.now() - slot.since) / 1000));
-  title.append(element("h3", "", key), state);
-  const words = [title, element("p", "cause", slot.cause.replace(/\.?$/, "."))];
-  if (slot.next) words.push(element("p", "next", slot.next));
-  const numbers = element("dl");
-  for (const [name, value] of figures(slot)) {
-    const pair = element("div");
-    pair.append(element("dt", "", name), element("dd", "", value));
-    numbers.append(pair);
-  }
-  words.push(numbers);
-  const reasons = Object.entries(slot.dead_letter_reasons).map(([reason, letters]) => letters + " " + reason);
-  if (reasons.length) words.push(element("p", "reasons middling", "Unresolved dead letters: " + reasons.join(", ")));
-  card.setAttribute("aria-label", key + " " + slot.state);
-  replaceChildren(card.querySelector(".words"), words);
-  showCharts(card, slot);
+  parent.querySelectorAll("details").forEach(details => details.open = open.includes(details.dataset.key));
+  controls()[focused]?.focus({ preventScroll: true });
 }
 
 function showList(id, items, nothing) {
-  replaceChildren(document.getElementById(id), items.length ? items : [element("li", "quiet", nothing)]);
+  replaceChildren(byId(id), items.length ? items : [element("li", "quiet", nothing)]);
 }
 
-function alertItem(alert) {
-  const item = element("li");
-  const name = element("a", "state " + (alert.severity === "page" ? "bad" : "middling"), alert.name);
-  name.href = "docs/how-to/react-to-a-slot-alert.md#" + alert.name.toLowerCase();
-  item.append(
-    name,
-    element("p", "", alert.summary + ". " + alert.detail));
-  return item;
+function runbook(alert, className) {
+  return link("docs/how-to/react-to-a-slot-alert.md#" + alert.name.toLowerCase(), alert.name, className);
 }
 
-function showAlerts(alerts) {
+/** Alerts with the same subject and command have one cause. The first is the most urgent, and names it. */
+function causeCard(group, key) {
+  const since = Math.min(...group.map(alert => alert.since));
+  const names = element("p", "names");
+  names.append(...group.map(alert => runbook(alert, alert.severity === "page" ? "bad" : "middling")));
+  const details = element("details");
+  details.dataset.key = key;
+  details.append(element("summary", "quiet", "Details"), ...group.map(alert => element("p", "", alert.summary + ". " + alert.detail)));
+  const card = element("div", "group");
+  card.append(heading(group[0].summary, group[0].subject + ", for " + duration((Date.now() - since) / 1000)),
+    names, commandBox(group[0].command), details);
+  return card;
+}
+
+function showAlerts(alerts, resolved) {
   const groups = new Map();
   for (const alert of alerts) {
     const key = alert.subject + "\n" + alert.command;
     groups.set(key, [...groups.get(key) ?? [], alert]);
   }
-  const cards = [...groups.values()].map(group => {
-    const since = Math.min(...group.map(alert => alert.since));
-    const list = element("ul");
-    list.append(...group.map(alertItem));
-    const card = element("div", "group");
-    card.append(element("h3", "", group[0].subject + ", for " + duration((Date.now() - since) / 1000)),
-      list, element("code", "", group[0].command));
-    return card;
-  });
-  replaceChildren(document.getElementById("alerts"), cards.length ? cards : [element("p", "group quiet", "None.")]);
+  const cards = [...groups].slice(0, ROWS_PER_PAGE).map(([key, group]) => causeCard(group, key));
+  if (groups.size > cards.length) cards.push(element("p", "quiet", "and " + (groups.size - cards.length) + " more; open a pipeline to see its alerts"));
+  replaceChildren(byId("alerts"), cards.length ? cards : [element("p", "group quiet", "None.")]);
+  byId("resolved-section").hidden = resolved.length === 0;
+  replaceChildren(byId("resolved"), resolved.slice(0, 10).map(alert =>
+    line(runbook(alert), " ended " + time(alert.until) + ", after " + duration((alert.until - alert.since) / 1000))));
 }
 
 function showVerdict(health, reason) {
-  const verdict = document.getElementById("verdict");
+  const verdict = byId("verdict");
   const text = HEALTH[health][1] + (reason ? ": " + reason : "");
   verdict.className = HEALTH[health][0];
   // Screen readers announce every change.
   if (verdict.textContent !== text) verdict.textContent = text;
 }
 
-function showOverview(detail, stale) {
-  const worst = Object.values(detail.pipelines).flat().find(stage => stage.health === detail.verdict);
-  const reason = worst ? worst.name + " (" + worst.detail + ")" : detail.conditions[0]?.summary;
-  if (stale) showVerdict("UNKNOWN", "no current sample");
-  else showVerdict(detail.verdict, detail.verdict === "HEALTHY" ? "" : reason);
-  replaceChildren(document.getElementById("pipelines"), Object.entries(detail.pipelines).flatMap(([name, stages]) => {
+/** The start of a stage's text. Its cause and repair are in the alerts. */
+function brief(stage) {
+  return stage.health === "FAILING" ? stage.detail.split(/\. | \(/)[0].replace(/^(task FAILED: [A-Z_]+):.*/, "$1") : stage.detail;
+}
+
+function showHeadline(detail) {
+  if (!selected) {
+    const troubled = detail.overview.filter(row => URGENCY.indexOf(row.verdict) < URGENCY.indexOf("HEALTHY")).length;
+    return showVerdict(detail.verdict, troubled ? troubled + " of " + detail.overview.length + " pipelines" : "");
+  }
+  const worst = selected.parts.flatMap(part => detail.pipelines[part]).find(stage => stage.health === selected.verdict);
+  const reason = worst ? worst.name + " (" + brief(worst) + ")" : detail.conditions.find(each => each.health === selected.verdict)?.summary;
+  showVerdict(selected.verdict, selected.verdict === "HEALTHY" ? "" : reason);
+}
+
+function showStages(detail) {
+  replaceChildren(byId("pipelines"), selected.parts.flatMap(part => {
     const strip = element("ol", "stages");
-    for (const stage of stages) {
+    for (const stage of detail.pipelines[part]) {
       const [style, label] = HEALTH[stage.health];
       const item = element("li", style);
-      item.append(element("strong", "", stage.name + ": " + label), element("p", "", stage.detail));
+      item.title = stage.detail;
+      item.append(element("strong", "", stage.name + ": " + label), element("p", "", brief(stage)));
       strip.append(item);
     }
-    return [element("p", "quiet", name), strip];
+    return selected.parts.length > 1 ? [element("p", "quiet", part), strip] : [strip];
   }));
 }
 
-function connectorItem(connector) {
+function connectorItem(connector, explained) {
+  const state = connector.tasks.some(task => task.state === "FAILED") ? "FAILED" : connector.state;
   const item = element("li");
   const title = element("div", "title");
   title.append(
     element("h3", "", connector.cluster + "/" + connector.connector),
-    element("span", "state " + tone(connector.state), connector.state));
+    element("span", "state " + tone(state), state));
   item.append(title);
   if (connector.cause) item.append(element("p", "", connector.cause));
   for (const task of connector.tasks) {
     const line = element("p");
     line.append("Task " + task.id + " ", element("span", "state " + tone(task.state), task.state));
-    if (task.cause) line.append(": " + task.cause);
+    if (task.cause && !explained) line.append(": " + task.cause);
     item.append(line);
   }
   return item;
 }
 
 function show(detail) {
-  const freshness = document.getElementById("freshness");
+  const freshness = byId("freshness");
   if (detail.time === 0) {
     freshness.textContent = "Waiting for the first sample";
     return;
@@ -201,32 +182,52 @@ function show(detail) {
   const age = Date.now() - detail.time;
   freshness.className = age > STALE_MS ? "stale" : "";
   freshness.textContent = age > STALE_MS ? "The last sample is " + duration(age / 1000) + " old" : "Sampling; " + count(detail.alerts.length, "active alert");
-  detail.slots.forEach(showSlot);
-  showAlerts(detail.alerts);
-  showOverview(detail, age > STALE_MS);
-  showList("connectors", detail.connectors.map(connectorItem), "None configured.");
-  const relays = detail.databases.filter(database => database.relay);
-  document.getElementById("relays-section").hidden = relays.length === 0;
-  showList("relays", relays.map(database => element("li", "", database.database + ": " + database.relay)), "None.");
-  const holding = detail.databases.filter(database => database.other_wal_holders.length);
-  document.getElementById("holders-section").hidden = holding.length === 0;
-  showList("holders", holding.map(database =>
-    element("li", "", database.database + ": " + database.other_wal_holders.join("; "))), "None.");
-  const findings = detail.databases.flatMap(database => database.preflight.map(what => database.database + ": " + what));
-  document.getElementById("settings-section").hidden = findings.length === 0;
-  showList("settings", findings.map(what => element("li", "", what)), "None.");
+  const wanted = detail.overview.length === 1 ? detail.overview[0].pipeline : place().get("pipeline");
+  selected = detail.overview.find(row => row.pipeline === wanted);
+  const own = alert => !selected || alert.pipelines.includes(selected.pipeline);
+  if (age > STALE_MS) showVerdict("UNKNOWN", "no current sample");
+  else showHeadline(detail);
+  showOverview(detail.overview, selected);
+  showAlerts(detail.alerts.filter(own), selected ? detail.resolved.filter(own) : []);
+  document.querySelectorAll(".pipeline").forEach(part => part.hidden = !selected);
+  if (selected) showPipeline(detail, detail.alerts.filter(own));
+}
+
+function showPipeline(detail, alerts) {
+  const slots = detail.slots.filter(slot => selected.parts.includes(slotKey(slot)));
+  const explained = slot => alerts.some(alert => alert.subject === slotKey(slot) && alert.command.includes("slot recover"));
+  showStages(detail);
+  showLists(selected);
+  document.querySelectorAll("article").forEach(card => selected.parts.includes(card.dataset.key) || removeCard(card));
+  slots.forEach(slot => showSlot(slot, slot.state !== "OK" && explained(slot)));
+  showList("connectors", detail.connectors.flatMap(connector => slots
+    .filter(slot => slot.connector === connector.cluster + "/" + connector.connector)
+    .map(slot => connectorItem(connector, explained(slot)))), "None configured.");
+  const database = detail.databases.find(each => each.database === (slots[0]?.database ?? selected.pipeline));
+  const notes = { relays: database.relay ? [database.relay] : [], holders: database.other_wal_holders, settings: database.preflight };
+  for (const [id, texts] of Object.entries(notes)) {
+    byId(id + "-section").hidden = texts.length === 0;
+    showList(id, texts.map(text => element("li", "", text)), "None.");
+  }
+}
+
+/** Asks for the charts of one pipeline only. */
+function detailUrl() {
+  return "api/detail" + range.value + "?" + new URLSearchParams({ pipeline: selected?.pipeline ?? "" });
 }
 
 async function load() {
-  const wanted = range.value;
+  const wanted = detailUrl();
   try {
-    const response = await fetch("api/detail" + wanted, { cache: "no-store" });
+    const response = await fetch(wanted, { cache: "no-store" });
     if (!response.ok) throw new Error("HTTP " + response.status);
     const detail = await response.json();
-    // The user may have chosen another range meanwhile.
-    if (range.value === wanted) show(detail);
+    // The user may have chosen another range or pipeline meanwhile.
+    if (detailUrl() !== wanted) return;
+    show(detail);
+    if (detailUrl() !== wanted) await load();
   } catch (failure) {
-    const freshness = document.getElementById("freshness");
+    const freshness = byId("freshness");
     freshness.className = "stale";
     freshness.textContent = "The monitor is unreachable. The data below may be stale.";
     showVerdict("UNKNOWN", "no current sample");
@@ -238,18 +239,31 @@ async function refresh() {
   setTimeout(refresh, REFRESH_MS);
 }
 
-/** Stored in the URL, so that it survives a reload and can be shared. */
-function rememberRange() {
-  history.replaceState(null, "", range.value ? "#" + range.value.slice(1) : location.pathname);
-  load();
+/** The pipeline, event and range are in the URL's fragment, so that they survive a reload and can be shared. */
+function place() {
+  return new URLSearchParams(location.hash.slice(1).replace(/^(24h|7d)$/, "range=$1"));
 }
 
-function restoreRange() {
-  const value = location.hash.replace("#", "/");
+function remember(name, value) {
+  const parameters = place();
+  if (value) parameters.set(name, value);
+  else parameters.delete(name);
+  history.replaceState(null, "", String(parameters) ? "#" + parameters : location.pathname);
+}
+
+function restore() {
+  // A link can carry the token, which must not stay in the address bar.
+  if (place().has("token")) {
+    useToken(place().get("token").replaceAll(" ", "+"));
+    remember("token", "");
+  }
+  const value = "/" + place().get("range");
   range.value = [...range.options].some(option => option.value === value) ? value : "";
 }
 
-range.addEventListener("change", rememberRange);
-addEventListener("hashchange", () => { restoreRange(); load(); });
-restoreRange();
+range.addEventListener("change", () => { remember("range", range.value.slice(1)); load(); });
+addEventListener("hashchange", () => { restore(); load(); });
+addPager(byId("overview-pager"), step => { overviewPage += step; load(); });
+startLists();
+restore();
 refresh();

@@ -1,10 +1,12 @@
 package io.outboxcdc.admin.check;
 
+import io.outboxcdc.admin.internal.kafka.KafkaAcls;
 import io.outboxcdc.admin.kafka.KafkaCluster;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.sql.internal.task.MarkerDefect;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +30,17 @@ final class KafkaChecks {
         facts.kafka().ifPresent(kafka -> {
             transactions(pipeline, kafka, guarded, out.on("brokers"));
             TopicChecks.run(pipeline, kafka, out);
+            List<String> denied = KafkaAcls.topics(pipeline).stream()
+                    .filter(kafka.denied()::containsKey)
+                    .toList();
+            if (!denied.isEmpty()) {
+                out.on("brokers")
+                        .warn(
+                                "KAFKA_ACL",
+                                "this Kafka login may not read " + String.join(", ", denied)
+                                        + ", so they are not checked",
+                                kafka.denied().getOrDefault(denied.get(0), ""));
+            }
         });
         String key = "producer.override.max.request.size";
         long needed = pipeline.maxRecordBytes().orElse(0L) + TopicChecks.FRAMING_BYTES;

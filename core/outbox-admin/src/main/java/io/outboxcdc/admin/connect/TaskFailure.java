@@ -1,5 +1,7 @@
 package io.outboxcdc.admin.connect;
 
+import io.outboxcdc.admin.internal.kafka.KafkaAcls;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.sql.internal.task.TaskCode;
 
 import java.util.List;
@@ -59,9 +61,6 @@ public record TaskFailure(String cause, boolean retriable) {
                     "UnknownHost|[Cc]onnection .*refused",
                     "Correct database.hostname and database.port; the worker must be able to reach them."),
             Map.entry(
-                    "Authorization",
-                    "Grant the worker the ACLs listed in docs/how-to/secure-the-pipeline.md#kafka-acls."),
-            Map.entry(
                     "target replication factor",
                     "Start the stopped brokers, or lower topic.creation.*.replication.factor."),
             Map.entry("^ConfigException", "Correct the settings that it names."));
@@ -81,6 +80,18 @@ public record TaskFailure(String cause, boolean retriable) {
     /** All exceptions of a trace, outermost first, without secrets or row data. */
     public static List<String> causes(String trace) {
         return TraceRedaction.causes(trace);
+    }
+
+    /** Like {@link #fix()}, and also names the ACLs that a refused connector needs. Connect does not reveal its group or topics. */
+    public Optional<String> fix(String connector, Pipeline pipeline) {
+        if (!cause.matches("(?is).*(authorization|not authorized).*")) {
+            return fix();
+        }
+        return Optional.of(
+                "Kafka refuses the connector's login, which is the workers' producer.sasl.jaas.config unless the connector overrides it. "
+                        + KafkaAcls.grant(
+                                pipeline.settings().under("producer.override.").raw(),
+                                KafkaAcls.ofConnector(connector, pipeline, "WORKER_GROUP_ID", "WORKER_OFFSETS_TOPIC")));
     }
 
     /** What to do, if the cause is a known one. */

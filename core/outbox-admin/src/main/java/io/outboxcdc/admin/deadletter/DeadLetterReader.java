@@ -8,21 +8,26 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /** Reads the dead letters of a pipeline together with their state. Changes nothing. Not thread-safe. */
 public final class DeadLetterReader {
 
     private static final String UNRESOLVED = "unresolved";
     private static final int MAX_OTHER_TABLES = 10;
+    private static final int OFFSETS_PER_READ = 200;
+    private static final int MAX_READS_PER_PAGE = 25;
 
     /** A letter, and what the journal of its outbox says about it. */
     public record Entry(DeadLetter letter, TableId outbox, String topicId, String state) {
@@ -92,6 +97,55 @@ public final class DeadLetterReader {
                             .filter(entry -> includeResolved || entry.unresolved())
                             .toList()));
         }
+    }
+
+    /**
+     * Reads the next unresolved letters, without reading the whole topic. It stops at {@code limit} letters, or after a bounded
+     * number of resolved ones.
+     *
+     * @param start empty text, or the result of the previous call
+     * @return where the next page starts; empty after the last
+     */
+    public Optional<String> page(
+            Connection connection,
+            List<TableId> outboxes,
+            Collection<String> topics,
+            String start,
+            int limit,
+            Consumer<Entry> letters)
+            throws SQLException {
+        Map<TableId, DeadLetterJournal> journals = journals(connection, outboxes);
+        String[] position = (start.matches(".+@\\d{1,18}") ? start : "@0").split("@(?=\\d+$)", 2);
+        List<Range> ranges = kafka.ranges(topics).stream()
+                .filter(range -> range.partition().toString().compareTo(position[0]) >= 0)
+                .sorted(Comparator.comparing(range -> range.partition().toString()))
+                .toList();
+        List<Long> offsets = new ArrayList<>();
+        int reads = 0;
+        for (Range range : ranges) {
+            long next = range.end();
+            for (DeadLetterJournal journal : journals.values()) {
+                next = Math.min(next, journal.firstUnresolved(range));
+            }
+            next = Math.max(next, range.partition().toString().equals(position[0]) ? Long.parseLong(position[1]) : 0);
+            while (next < range.end()) {
+                if (offsets.size() == limit || reads++ == MAX_READS_PER_PAGE) {
+                    return Optional.of(range.partition() + "@" + next);
+                }
+                long end = Math.min(range.end(), next + OFFSETS_PER_READ);
+                read(
+                        new Range(range.topicId(), range.partition(), next, end),
+                        journals,
+                        batch -> batch.stream()
+                                .filter(entry -> entry.unresolved() && offsets.size() < limit)
+                                .forEach(entry -> {
+                                    offsets.add(entry.letter().record().offset());
+                                    letters.accept(entry);
+                                }));
+                next = offsets.size() == limit ? offsets.get(limit - 1) + 1 : end;
+            }
+        }
+        return Optional.empty();
     }
 
     /** The first few tables whose letters were skipped, because they are not among the outboxes. */

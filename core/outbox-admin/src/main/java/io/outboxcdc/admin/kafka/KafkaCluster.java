@@ -17,6 +17,7 @@ import java.util.function.Supplier;
  * @param transactionVersion the finalized level of the {@code transaction.version} feature
  * @param topics the existing topics that the pipelines write
  * @param exactlyOnceWorkers whether the Connect workers write to it in transactions; empty if they were not asked
+ * @param denied the fix for each of the pipelines' topics that the login may not read
  */
 public record KafkaCluster(
         int brokers,
@@ -25,7 +26,8 @@ public record KafkaCluster(
         ConnectorSettings brokerSettings,
         Set<String> topicNames,
         Map<String, Topic> topics,
-        Optional<Boolean> exactlyOnceWorkers) {
+        Optional<Boolean> exactlyOnceWorkers,
+        Map<String, String> denied) {
 
     private static final Map<String, String> BROKER_NAMES = Map.of(
             "max.message.bytes", "message.max.bytes",
@@ -40,12 +42,44 @@ public record KafkaCluster(
             ConnectorSettings brokerSettings,
             Set<String> topicNames,
             Map<String, Topic> topics) {
-        this(brokers, metadataLevel, transactionVersion, brokerSettings, topicNames, topics, Optional.empty());
+        this(
+                brokers,
+                metadataLevel,
+                transactionVersion,
+                brokerSettings,
+                topicNames,
+                topics,
+                Optional.empty(),
+                Map.of());
+    }
+
+    public KafkaCluster(
+            int brokers,
+            int metadataLevel,
+            int transactionVersion,
+            ConnectorSettings brokerSettings,
+            Set<String> topicNames,
+            Map<String, Topic> topics,
+            Optional<Boolean> exactlyOnceWorkers) {
+        this(
+                brokers,
+                metadataLevel,
+                transactionVersion,
+                brokerSettings,
+                topicNames,
+                topics,
+                exactlyOnceWorkers,
+                Map.of());
     }
 
     /** Whether the brokers are of a release line that has KAFKA-20734. */
     public boolean mayLoseTransactionMarkers() {
         return MarkerDefect.isPossible(metadataLevel);
+    }
+
+    /** Whether the login may not read the pipeline's heartbeats. */
+    public boolean hidesHeartbeats(Pipeline pipeline) {
+        return pipeline.heartbeatTopic().filter(denied::containsKey).isPresent();
     }
 
     /** Adds the workers' delivery mode. {@code exactlyOnce} is called only if a check depends on it. */
@@ -58,7 +92,8 @@ public record KafkaCluster(
                         brokerSettings,
                         topicNames,
                         topics,
-                        exactlyOnce.get())
+                        exactlyOnce.get(),
+                        denied)
                 : this;
     }
 

@@ -1,17 +1,21 @@
 package io.outboxcdc.admin.kafka;
 
+import io.outboxcdc.admin.internal.kafka.KafkaAcls;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.kafka.KafkaCluster.Topic;
 import io.outboxcdc.admin.model.ConnectorSettings;
 import io.outboxcdc.admin.model.Pipeline;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -61,11 +65,48 @@ public final class KafkaClusterReader {
                             .findFirst()
                             .orElse(Map.of())),
                     names,
-                    topics(admin, written));
+                    topics(admin, written),
+                    Optional.empty(),
+                    denied(admin, client, pipelines, names));
         } catch (ExecutionException e) {
             throw new KafkaException(e.getMessage(), e);
         } finally {
             admin.close(Duration.ZERO);
+        }
+    }
+
+    /** Kafka omits a forbidden topic from its list, but refuses to describe it by name, whether it exists or not. */
+    private static Map<String, String> denied(
+            Admin admin, Map<?, ?> client, List<Pipeline> pipelines, Set<String> visible) throws InterruptedException {
+        Map<String, String> denied = new TreeMap<>();
+        for (Pipeline pipeline : pipelines) {
+            boolean seesEvents = visible.stream().anyMatch(pipeline::isEventTopic);
+            Set<String> events = pipeline.chain().usualEventTopics();
+            for (String topic : KafkaAcls.topics(pipeline)) {
+                // Events need Read only for the audit, which reports its own refusal.
+                boolean event = events.contains(topic);
+                if (!topic.startsWith("*")
+                        && !(event && seesEvents)
+                        && isDenied(admin, topic.replace("*", "any"), !event)) {
+                    denied.put(topic, KafkaAcls.grant(client, KafkaAcls.ofReader(pipeline)));
+                }
+            }
+        }
+        return denied;
+    }
+
+    private static boolean isDenied(Admin admin, String topic, boolean needsRead) throws InterruptedException {
+        try {
+            return admin
+                    .describeTopics(List.of(topic), new DescribeTopicsOptions().includeAuthorizedOperations(true))
+                    .allTopicNames()
+                    .get()
+                    .values()
+                    .stream()
+                    .map(TopicDescription::authorizedOperations)
+                    .anyMatch(allowed -> needsRead && allowed != null && !allowed.contains(AclOperation.READ));
+        } catch (ExecutionException e) {
+            return e.getCause() instanceof TopicAuthorizationException;
         }
     }
 

@@ -13,6 +13,7 @@ import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Deserializer;
@@ -120,13 +121,16 @@ public final class TopicScanner implements AutoCloseable {
         List<Range> ranges = new ArrayList<>();
         admin().describeTopics(expand(topics), new DescribeTopicsOptions().timeoutMs((int) TIMEOUT.toMillis()))
                 .topicNameValues()
-                .values()
-                .forEach(topic -> {
+                .forEach((name, topic) -> {
                     try {
                         ranges.addAll(rangesOf(topic.get()));
                     } catch (InterruptedException e) {
                         throw new InterruptException(e);
                     } catch (ExecutionException e) {
+                        if (e.getCause() instanceof TopicAuthorizationException) {
+                            // An admin client's refusal names no topic.
+                            throw new TopicAuthorizationException(Set.of(name));
+                        }
                         if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
                             throw new KafkaException(e.getCause());
                         }

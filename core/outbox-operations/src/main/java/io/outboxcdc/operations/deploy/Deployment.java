@@ -170,6 +170,11 @@ public final class Deployment {
         }
     }
 
+    /** Compares the stored offset of the deployed connector with its slot. */
+    List<Finding> checkOffset() {
+        return ofOffset(request.settings(), () -> existing().map(this::reader));
+    }
+
     /** Waits for progress; returns no finding if it was observed. */
     public List<Finding> awaitProgress(Plan plan, Consumer<String> status) {
         try {
@@ -232,7 +237,7 @@ public final class Deployment {
     private Optional<String> fix(TaskFailure failure) {
         return Pipeline.of(request.settings()).readsBinlog()
                 ? Optional.of("see docs/how-to/use-mysql.md and the trace in /connectors/" + name + "/status.")
-                : failure.fix();
+                : failure.fix(name, Pipeline.of(request.settings()));
     }
 
     private List<Finding> ofOffset(Map<String, String> settings, Supplier<Optional<Connector>> connector) {

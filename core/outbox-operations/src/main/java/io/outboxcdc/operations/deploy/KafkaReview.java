@@ -1,13 +1,13 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.kafka.KafkaCluster;
 import io.outboxcdc.admin.kafka.KafkaClusterReader;
 import io.outboxcdc.admin.model.Pipeline;
 import org.apache.kafka.common.KafkaException;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 
@@ -20,9 +20,11 @@ final class KafkaReview {
     static Optional<KafkaCluster> read(Properties client, Pipeline pipeline, List<Finding> findings)
             throws InterruptedException {
         try {
+            // An admin client reports a missing TLS setting only as the death of its thread.
+            KafkaClients.check(client);
             return Optional.of(KafkaClusterReader.read(client, List.of(pipeline)));
         } catch (KafkaException e) {
-            String problem = "cannot list Kafka's topics: " + Objects.toString(e.getMessage(), "no response");
+            String problem = "cannot list Kafka's topics. " + KafkaClients.failure(client, e);
             findings.add(Finding.error(
                     "KAFKA",
                     "brokers",

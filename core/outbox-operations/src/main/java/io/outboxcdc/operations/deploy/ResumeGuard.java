@@ -2,6 +2,7 @@ package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.operations.OperationException;
 
 /** Resumes a connector that was stopped for a change, even if the change fails or the process is terminated. */
@@ -44,8 +45,8 @@ final class ResumeGuard implements AutoCloseable {
                 resume();
             } catch (ConnectRestException e) {
                 throw new OperationException(
-                        "connector %s is stopped and delivers nothing until you start it: PUT /connectors/%s/resume. %s"
-                                .formatted(name, name, e.getMessage()),
+                        "connector %s is stopped and delivers nothing until you start it: outboxctl resume%s. %s"
+                                .formatted(name, CommandHints.option("--connector", name), e.getMessage()),
                         e);
             }
         }

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.Poll;
+import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.operations.OperationException;
 
@@ -54,8 +55,8 @@ record TaskWait(ConnectClient connect, String name, Duration limit) {
     private boolean isRunning() {
         List<String> states = states();
         if (states.contains("FAILED")) {
-            throw new OperationException(
-                    "Connector " + name + " has failed. The trace is in " + ConnectClient.path(name) + "/status.");
+            throw new OperationException(CommandHints.ofConnector(name)
+                    .complete("Connector " + name + " has failed. For the cause and its fix, run outboxctl doctor."));
         }
         return states.size() > 1 && states.stream().allMatch("RUNNING"::equals);
     }

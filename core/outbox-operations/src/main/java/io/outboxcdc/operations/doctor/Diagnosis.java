@@ -7,10 +7,12 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.PostgresOnly;
@@ -186,23 +188,23 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
 
     private static Optional<Finding> state(ConnectorFacts connector) {
         String object = "connector " + connector.name();
-        String path = ConnectClient.path(connector.name());
+        CommandHints hints = CommandHints.ofConnector(connector.name());
         // Starting a connector whose offset or publication is wrong would skip events.
         String last = "Fix any other errors first, then ";
-        String restart = last + "POST " + path + "/restart?includeTasks=true";
+        String restart = last + hints.complete("run outboxctl restart.");
         if (Set.of("PAUSED", "STOPPED").contains(connector.state())) {
             return Optional.of(Finding.error(
                     "CONNECTOR_" + connector.state(),
                     object,
                     object + " is " + connector.state(),
-                    last + "PUT " + path + "/resume"));
+                    last + hints.complete("run outboxctl resume.")));
         }
         if (!connector.failedTasks().isEmpty()) {
             String cause = connector.firstFailure().map(TaskFailure::cause).orElse("no cause given");
             String fix = connector
                     .firstFailure()
-                    .flatMap(TaskFailure::fix)
-                    .map(known -> known + " ")
+                    .flatMap(failure -> failure.fix(connector.name(), Pipeline.of(connector.config())))
+                    .map(known -> Words.sentence(known) + " ")
                     .orElse("");
             return Optional.of(Finding.error("TASK_FAILED", object, "the task has failed: " + cause, fix + restart));
         }

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.schema;
 
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.sql.PipelineNames;
@@ -68,36 +69,47 @@ public final class Logins {
     }
 
     /** Fails with the statements for an administrator, if the login may not manage these roles */
-    public void apply(Connection connection) throws SQLException {
+    public void apply(Connection connection, DatabaseAddress address) throws SQLException {
         try {
             grantAndSetPasswords(connection);
         } catch (SQLException e) {
             if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 throw e;
             }
+            // A login proves nothing if the server trusts this host.
+            passwords
+                    .entrySet()
+                    .removeIf(login -> logsIn(address, login.getKey(), login.getValue())
+                            && !logsIn(address, login.getKey(), login.getValue() + "-other"));
+            List<String> steps = forAdministrator(connection);
+            if (steps.isEmpty()) {
+                return;
+            }
             throw new OperationException(
                     "The schema is installed, but this login may not manage the pipeline's roles. "
                             + "To finish, ask an administrator to run this in psql, with the passwords that you exported:\n"
-                            + String.join("\n", forAdministrator(connection)),
+                            + String.join("\n", steps),
                     e);
         }
     }
 
     private List<String> forAdministrator(Connection connection) throws SQLException {
         List<String> lines = new ArrayList<>();
-        writers.forEach(writer -> lines.add(grantWriter(writer) + ";"));
+        newWriters(connection).forEach(writer -> lines.add(grantWriter(writer) + ";"));
         if (!passwords.isEmpty()) {
             if (!exists(connection, names.role("maintenance"))) {
                 lines.add(createMaintenance() + ";");
             }
-            lines.add(grantConnect(connection) + ";");
+            if (!exists(connection, names.role("maintenance")) || !mayConnect(connection)) {
+                lines.add(grantConnect(connection) + ";");
+            }
             passwords.keySet().forEach(role -> lines.add("\\password " + role));
         }
         return lines;
     }
 
     private void grantAndSetPasswords(Connection connection) throws SQLException {
-        for (String writer : writers) {
+        for (String writer : newWriters(connection)) {
             Sql.execute(connection, grantWriter(writer));
         }
         if (!passwords.isEmpty()) {
@@ -116,8 +128,38 @@ public final class Logins {
         if (!exists(connection, role)) {
             Sql.execute(connection, createMaintenance());
         }
-        if (!Sql.isTrue(connection, "SELECT has_database_privilege(?, current_database(), 'CONNECT')", role)) {
+        if (!mayConnect(connection)) {
             Sql.execute(connection, grantConnect(connection));
+        }
+    }
+
+    private boolean mayConnect(Connection connection) throws SQLException {
+        return Sql.isTrue(
+                connection,
+                "SELECT has_database_privilege(?, current_database(), 'CONNECT')",
+                names.role("maintenance"));
+    }
+
+    private List<String> newWriters(Connection connection) throws SQLException {
+        List<String> missing = new ArrayList<>(writers);
+        missing.removeAll(Sql.texts(
+                connection,
+                "SELECT pg_get_userbyid(member) FROM pg_auth_members WHERE roleid = to_regrole(?)"
+                        + " AND pg_has_role(member, roleid, 'USAGE')",
+                names.role("writer")));
+        return missing;
+    }
+
+    /** Whether the role already logs in with this password, so that no administrator has to set it. */
+    private static boolean logsIn(DatabaseAddress address, String role, String password) {
+        try (Connection login = new DatabaseAddress(address.url()
+                        .withoutCredentials()
+                        .withDefault("user", role)
+                        .withDefault("password", password))
+                .connect()) {
+            return login.isValid(0);
+        } catch (SQLException e) {
+            return false;
         }
     }
 

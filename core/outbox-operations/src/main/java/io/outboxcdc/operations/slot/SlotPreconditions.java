@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 
@@ -88,7 +89,8 @@ public final class SlotPreconditions {
     }
 
     static String howToStop(Connector reader) {
-        return "Stop it with PUT /connectors/" + reader.name() + "/stop. " + RECONCILIATION;
+        return "Stop it with outboxctl stop" + CommandHints.option("--connector", reader.name()) + ". "
+                + RECONCILIATION;
     }
 
     private void server() {

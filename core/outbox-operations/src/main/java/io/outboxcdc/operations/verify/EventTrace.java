@@ -24,7 +24,7 @@ public final class EventTrace implements FindingSink {
         LOST(
                 3,
                 "The row is in the outbox, but not in Kafka, and the slot will not deliver it. Run outboxctl slot recover."),
-        HELD(4, "It waits for an earlier dead letter of its aggregate. Run outboxctl deadletters list."),
+        HELD(4, "It waits for an earlier dead letter of its aggregate. Run outboxctl holds list."),
         PENDING(4, "The row is in the outbox and has not reached Kafka yet."),
         UNKNOWN(4, "Neither the outbox nor the searched topics have it.");
 

@@ -70,7 +70,7 @@ class ResumeGuardTest {
                 .satisfies(failure -> assertThat(failure.getSuppressed())
                         .singleElement()
                         .asString()
-                        .contains("connector orders is stopped", "PUT /connectors/orders/resume"));
+                        .contains("connector orders is stopped", "outboxctl resume --connector orders"));
     }
 
     @Test

@@ -59,6 +59,11 @@ public final class DemoCommand implements Callable<Integer> {
             description = "Transactions per second (default: " + (int) READABLE_RATE + ", unlimited with --exit).")
     private @Nullable Double rate;
 
+    @Option(
+            names = "--faults",
+            description = "Kill the worker, write an oversized event and drop the slot, narrate each repair, and exit.")
+    private boolean faults;
+
     @Spec
     private CommandSpec command = CommandSpec.create();
 
@@ -74,7 +79,7 @@ public final class DemoCommand implements Callable<Integer> {
         DemoRun run = new DemoRun(
                 startOfThisCommand(),
                 events == null ? OptionalLong.empty() : OptionalLong.of(events),
-                rate != null ? rate : exit ? AS_FAST_AS_IT_GOES : READABLE_RATE,
+                rate != null ? rate : exit && !faults ? AS_FAST_AS_IT_GOES : READABLE_RATE,
                 out);
         Consumer<String> told = sentence -> {
             err.println(sentence);
@@ -91,6 +96,9 @@ public final class DemoCommand implements Callable<Integer> {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);
         }
         out.println(run.verdictLine());
+        if (faults) {
+            told.accept(FaultTour.NEXT_STEP);
+        }
         return clean ? 0 : 1;
     }
 
@@ -104,7 +112,9 @@ public final class DemoCommand implements Callable<Integer> {
             // With --exit there is no time to open the monitor.
             try (DemoMonitor monitor =
                     exit ? DemoMonitor.NONE : DemoMonitor.after(run, pipeline.stack(), arguments.monitorPort(), err)) {
-                clean = run.on(DemoPipeline.own(pipeline.stack(), told), exit, interruption::await);
+                clean = faults
+                        ? run.withFaults(pipeline.stack(), told, interruption::await)
+                        : run.on(DemoPipeline.own(pipeline.stack(), told), exit, interruption::await);
             }
         }
         PipelineStart.warnAboutSlot(arguments, err);
@@ -128,7 +138,11 @@ public final class DemoCommand implements Callable<Integer> {
         if (events != null && events < 1) {
             throw usage("--events is " + events + "; give a number of at least 1.");
         }
-        if (exit && events == null) {
+        if (faults && (events != null || kafka.areGivenByFlag() || arguments.usesGivenDatabase())) {
+            throw usage(
+                    "--faults breaks only a pipeline that it starts itself. Omit --events, --jdbc-url and --bootstrap-servers.");
+        }
+        if (exit && events == null && !faults) {
             throw usage("--exit needs --events N: it ends the demo when N events have arrived.");
         }
         if (rate != null && !(rate > 0 && rate <= AS_FAST_AS_IT_GOES)) {

@@ -1,10 +1,13 @@
 package io.outboxcdc.devcli.demo;
 
+import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.report.LiveTable;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.client.ledger.Verdict;
 import io.outboxcdc.operations.topic.ArrivedEvent;
 import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.service.Daemons;
+import io.outboxcdc.stack.LocalStack;
 import org.jspecify.annotations.Nullable;
 
 import java.io.PrintWriter;
@@ -15,9 +18,14 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** Writes, reads, prints and verifies the events of one demo on a running pipeline. */
 public final class DemoRun {
@@ -56,6 +64,7 @@ public final class DemoRun {
     private final AtomicReference<@Nullable Instant> firstEvent = new AtomicReference<>();
     private final AtomicLong lastArrivalNanos = new AtomicLong();
 
+    private volatile Optional<FutureTask<Boolean>> tour = Optional.empty();
     private boolean interrupted;
     private boolean readToTheEnd;
 
@@ -101,6 +110,30 @@ public final class DemoRun {
         return verdictIsClean();
     }
 
+    /** Like {@link #on}, but narrates faults instead of printing events, and writes until the last fault is repaired. */
+    boolean withFaults(LocalStack stack, Consumer<String> told, EndRequest end)
+            throws InterruptedException, SQLException {
+        FutureTask<Boolean> faults = new FutureTask<>(() -> {
+            new FaultTour(stack, ledger, out).run();
+            return true;
+        });
+        tour = Optional.of(faults);
+        Thread thread = Daemons.named("outbox-demo-faults").newThread(faults);
+        thread.start();
+        try {
+            boolean clean = on(DemoPipeline.own(stack, told), true, end);
+            return interrupted ? clean : faults.get() && clean;
+        } catch (ExecutionException e) {
+            throw new CommandFailure(
+                    "the demo failed: "
+                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
+                    e);
+        } finally {
+            faults.cancel(true);
+            thread.join(READING.toMillis());
+        }
+    }
+
     /** Whether any event has arrived. Thread-safe. */
     public boolean hasSeenAnEvent() {
         return firstEvent.get() != null;
@@ -132,6 +165,9 @@ public final class DemoRun {
         DeliveryWatch watch = new DeliveryWatch(() -> StallDiagnosis.on(pipeline), pipeline.told(), System.nanoTime());
         while (!end.await(TICK)) {
             reader.check();
+            if (tour.filter(FutureTask::isDone).isPresent()) {
+                writers.finish();
+            }
             boolean allWritten = writers.await(Duration.ofMillis(1));
             long outstanding = ledger.outstanding();
             boolean silent = watch.isSilent(outstanding, lastArrivalNanos.get(), System.nanoTime());
@@ -155,8 +191,13 @@ public final class DemoRun {
         if (latency.isPresent() || !pipeline.shared()) {
             lastArrivalNanos.set(event.receivedNanos());
         }
-        event.id().ifPresent(event.deadLetterReason().isPresent() ? ledger::seenAsDeadLetter : ledger::seen);
-        table.print(LocalDateTime.now(ZoneId.systemDefault()), event, latency);
+        if (tour.isEmpty()) {
+            event.id().ifPresent(event.deadLetterReason().isPresent() ? ledger::seenAsDeadLetter : ledger::seen);
+            table.print(LocalDateTime.now(ZoneId.systemDefault()), event, latency);
+        } else if (event.deadLetterReason().isEmpty()) {
+            // The tour's dead letter counts as lost until its redrive arrives.
+            event.id().ifPresent(ledger::seen);
+        }
     }
 
     private boolean verdictIsClean() {

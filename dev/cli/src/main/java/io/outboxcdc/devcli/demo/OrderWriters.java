@@ -109,6 +109,11 @@ public final class OrderWriters implements AutoCloseable {
         }
     }
 
+    /** Lets the writers commit their current transaction, and start no other. */
+    void finish() {
+        stopped = true;
+    }
+
     /** Ends the writers after their current transaction. */
     @Override
     public void close() {

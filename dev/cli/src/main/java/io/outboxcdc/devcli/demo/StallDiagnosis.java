@@ -1,13 +1,11 @@
 package io.outboxcdc.devcli.demo;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.stack.PostgresAddress;
 import org.apache.kafka.clients.CommonClientConfigs;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Suggests what to check when a pipeline does not deliver, based on its slots. */
@@ -20,17 +18,13 @@ final class StallDiagnosis {
 
     static String on(DemoPipeline pipeline) {
         PostgresAddress database = pipeline.database();
-        List<Slot> slots = new ArrayList<>();
-        try (Connection connection = database.connect();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("""
+        List<Slot> slots;
+        try (Connection connection = database.connect()) {
+            slots = Sql.list(connection, """
                         SELECT slot_name, active,
                                pg_size_pretty(pg_wal_lsn_diff(pg_current_wal_lsn(), confirmed_flush_lsn))
                         FROM pg_replication_slots
-                        WHERE slot_type = 'logical' AND database = current_database() ORDER BY slot_name""")) {
-            while (row.next()) {
-                slots.add(new Slot(row.getString(1), row.getBoolean(2), row.getString(3)));
-            }
+                        WHERE slot_type = 'logical' AND database = current_database() ORDER BY slot_name""", row -> new Slot(row.getString(1), row.getBoolean(2), row.getString(3)));
         } catch (SQLException e) {
             return "The database " + database + " is unavailable too: "
                     + String.valueOf(e.getMessage()).lines().findFirst().orElse("");
@@ -48,7 +42,7 @@ final class StallDiagnosis {
         }
         List<Slot> read = slots.stream().filter(Slot::read).toList();
         if (read.isEmpty()) {
-            return "No connector is reading slot %s of %s. Check GET /connectors/<name>/status and the worker's log."
+            return "No connector is reading slot %s of %s. Run outboxctl doctor, and check the worker's log."
                     .formatted(names(slots), database);
         }
         return "The slot %s of %s is active, with a lag of %s. Check that its connector writes to Kafka at %s and to topics"

@@ -1,6 +1,7 @@
 package io.outboxcdc.devcli.local;
 
 import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.monitor.alert.Receiver;
 import io.outboxcdc.monitor.config.Configuration;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +27,7 @@ public final class LocalMonitor {
 
     private static final String ROLE = "outbox_monitor";
     private static final String PASSWORD = "OUTBOX_MONITOR_PASSWORD";
+    private static final String TOKEN = "OUTBOX_MONITOR_TOKEN";
     private static final int PASSWORD_BYTES = 16;
 
     private LocalMonitor() {}
@@ -35,7 +36,10 @@ public final class LocalMonitor {
     public static Optional<SlotMonitor> start(
             LocalStack stack, int port, boolean audit, PrintWriter told, PrintWriter err) {
         try {
-            SlotMonitor monitor = start(stack, port, audit, new TerminalReceiver(err));
+            String token = secret();
+            SlotMonitor monitor = start(stack, port, audit, token, new TerminalReceiver(err));
+            // A browser does not send the fragment, so the token reaches no log.
+            told.println("MONITOR_PAGE=" + monitor.url() + "#token=" + token);
             told.println("MONITOR_URL=" + monitor.url());
             told.flush();
             return Optional.of(monitor);
@@ -46,7 +50,8 @@ public final class LocalMonitor {
         }
     }
 
-    private static SlotMonitor start(LocalStack stack, int port, boolean audit, Receiver alerts) throws IOException {
+    private static SlotMonitor start(LocalStack stack, int port, boolean audit, String token, Receiver alerts)
+            throws IOException {
         Path folder = Files.createDirectories(stack.workFolder().resolve("monitor"));
         PostgresAddress login =
                 stack.postgresProcess().isPresent() ? loginOfItsOwn(stack.postgres()) : stack.postgres();
@@ -55,7 +60,7 @@ public final class LocalMonitor {
                 file, settings(stack, port, login, folder) + (audit ? "database.local.audit.enabled=on\n" : ""));
         try {
             Configuration configuration =
-                    ConfigurationReader.read(file, Map.of(PASSWORD, login.password()), AlertRule.names());
+                    ConfigurationReader.read(file, Map.of(PASSWORD, login.password(), TOKEN, token), AlertRule.names());
             return SlotMonitor.start(configuration, alerts);
         } catch (ConfigurationException e) {
             throw new IOException(e.getMessage(), e);
@@ -69,6 +74,7 @@ public final class LocalMonitor {
         return """
                 sample.interval=1s
                 http.port=%d
+                http.token=${env:%s}
                 state.file=%s
                 databases=local
                 database.local.jdbc.url=jdbc:postgresql://%s:%d/%s
@@ -81,6 +87,7 @@ public final class LocalMonitor {
                 connect.local.kafka.bootstrap.servers=%s
                 """.formatted(
                                 port,
+                                TOKEN,
                                 folder.resolve("state.json"),
                                 login.host(),
                                 login.port(),
@@ -95,15 +102,18 @@ public final class LocalMonitor {
 
     /** Sets a password for this run on the monitor's role, which the scripts created. */
     private static PostgresAddress loginOfItsOwn(PostgresAddress superuser) throws IOException {
-        byte[] random = new byte[PASSWORD_BYTES];
-        new SecureRandom().nextBytes(random);
-        String password = HexFormat.of().formatHex(random);
-        try (Connection connection = superuser.connect();
-                Statement statement = connection.createStatement()) {
-            statement.execute("ALTER ROLE " + ROLE + " PASSWORD '" + password + "'");
+        String password = secret();
+        try (Connection connection = superuser.connect()) {
+            Sql.execute(connection, "ALTER ROLE " + ROLE + " PASSWORD '" + password + "'");
         } catch (SQLException e) {
             throw new IOException("cannot set the password of role " + ROLE + ": " + e.getMessage(), e);
         }
         return new PostgresAddress(superuser.host(), superuser.port(), superuser.database(), ROLE, password);
+    }
+
+    private static String secret() {
+        byte[] random = new byte[PASSWORD_BYTES];
+        new SecureRandom().nextBytes(random);
+        return HexFormat.of().formatHex(random);
     }
 }

@@ -19,7 +19,7 @@ class StallDiagnosisTest {
 
     @Test
     void withASlotThatNobodyReadsItIsTheConnector() {
-        assertThat(sentence(FREE)).contains("slot outbox", "/connectors/<name>/status");
+        assertThat(sentence(FREE)).contains("slot outbox", "outboxctl doctor");
     }
 
     @Test

@@ -45,6 +45,10 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
             AlertRule.AUDIT_STALLED,
             AlertRule.DEAD_LETTERS_MANY);
 
+    /** These page, but say nothing about delivery. */
+    private static final Set<AlertRule> UNREADABLE =
+            EnumSet.of(AlertRule.DATABASE_UNREADABLE, AlertRule.KAFKA_UNREADABLE);
+
     private static final Set<AlertRule> NO_PROGRESS = EnumSet.of(
             AlertRule.STALLED_DOWNSTREAM,
             AlertRule.STALLED_DOWNSTREAM_LONG,
@@ -69,7 +73,11 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
                         && (!NEED_HISTORY.contains(rule) || firing.test(rule, labels))
                         && applies(rule, labels, snapshot)) {
                     Health health = rule.severity() == Severity.PAGE ? Health.FAILING : Health.DEGRADED;
-                    found.add(new AlertCondition(rule.alertName(), health, rule.summary(), labels));
+                    found.add(new AlertCondition(
+                            rule.alertName(),
+                            UNREADABLE.contains(rule) ? Health.UNKNOWN : health,
+                            rule.summary(),
+                            labels));
                 }
             }
         }

@@ -16,13 +16,20 @@ public record CommandHints(Map<String, List<String>> options) {
             List.of("--connector", "--connector-config", "--table", "--topics", "--dead-letter-topic");
 
     /** The selecting options that each command takes. */
-    public static final Map<String, List<String>> ACCEPTED = Map.of(
-            "status", List.of("--connector", "--slot", "--table"),
-            "doctor", List.of("--connector", "--connector-config"),
-            "verify", Stream.concat(OF_LETTERS.stream(), Stream.of("--slot")).toList(),
-            "deadletters list", OF_LETTERS,
-            "slot recover", List.of("--connector", "--topics", "--dead-letter-topic"),
-            "slot recreate", List.of("--connector", "--topics", "--dead-letter-topic"));
+    public static final Map<String, List<String>> ACCEPTED = Map.ofEntries(
+            Map.entry("status", List.of("--connector", "--slot", "--table")),
+            Map.entry("doctor", List.of("--connector", "--connector-config")),
+            Map.entry(
+                    "verify",
+                    Stream.concat(OF_LETTERS.stream(), Stream.of("--slot")).toList()),
+            Map.entry("deadletters list", OF_LETTERS),
+            Map.entry("deadletters redrive", OF_LETTERS),
+            Map.entry("holds list", List.of("--connector", "--connector-config", "--slot", "--table")),
+            Map.entry("stop", List.of("--connector")),
+            Map.entry("resume", List.of("--connector")),
+            Map.entry("restart", List.of("--connector")),
+            Map.entry("slot recover", List.of("--connector", "--topics", "--dead-letter-topic")),
+            Map.entry("slot recreate", List.of("--connector", "--topics", "--dead-letter-topic")));
 
     private static final Pattern COMMAND =
             Pattern.compile("outboxctl (" + String.join("|", ACCEPTED.keySet()) + ")\\b(?! --connector| for its| is )");
@@ -40,7 +47,11 @@ public record CommandHints(Map<String, List<String>> options) {
 
     /** An option as a shell takes it, with a leading space. */
     public static String option(String name, String value) {
-        return " " + name + " " + (value.matches("[\\w./-]+") ? value : "'" + value.replace("'", "'\\''") + "'");
+        return " " + name + " " + quoted(value);
+    }
+
+    public static String quoted(String value) {
+        return value.matches("[\\w./@-]+") ? value : "'" + value.replace("'", "'\\''") + "'";
     }
 
     public String complete(String message) {

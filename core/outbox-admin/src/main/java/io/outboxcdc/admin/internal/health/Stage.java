@@ -39,7 +39,7 @@ public record Stage(String name, Health health, String detail) {
     public static Stage database(Reading<ServerFacts> server) {
         return server.value()
                 .map(facts -> new Stage("Database", HEALTHY, "PostgreSQL " + facts.majorVersion()))
-                .orElseGet(() -> new Stage("Database", FAILING, server.reason().orElse("")));
+                .orElseGet(() -> new Stage("Database", UNKNOWN, server.reason().orElse("")));
     }
 
     /** The slot's stage. It is unknown until the slot has caught up once, because a stalled connector looks healthy at first. */
@@ -104,7 +104,7 @@ public record Stage(String name, Health health, String detail) {
         if (stalled) {
             return new Stage(
                     "Connector",
-                    sample.kafka().flatMap(Reading::reason).isPresent() ? DEGRADED : FAILING,
+                    sample.isStalledByKafka() ? DEGRADED : FAILING,
                     "RUNNING but not delivering"
                             + sample.waitReason().map(reason -> ": " + reason).orElse(""));
         }
@@ -143,8 +143,8 @@ public record Stage(String name, Health health, String detail) {
         }
         return sample.kafka()
                 .flatMap(Reading::reason)
-                .or(() -> topicFailure(sample))
-                .map(reason -> new Stage("Topics", FAILING, reason))
+                .map(reason -> new Stage("Topics", sample.isStalledByKafka() ? FAILING : UNKNOWN, reason))
+                .or(() -> topicFailure(sample).map(reason -> new Stage("Topics", FAILING, reason)))
                 .or(() -> deadLetters
                         .map(count -> counted("Topics", count, "unresolved dead letter"))
                         .map(stage -> sample.connector().isEmpty() && stage.health == HEALTHY

@@ -46,7 +46,7 @@ public final class StatusObserver implements AutoCloseable {
 
     /** Faults that no stage shows. Advice on the configuration is left to {@code doctor}. */
     private static final Set<String> WARNINGS =
-            Set.of("HISTORY_DIVERGED", "KAFKA_20734", "RETENTION_BLOCKED", "RETENTION_OVERDUE");
+            Set.of("HISTORY_DIVERGED", "KAFKA_ACL", "KAFKA_20734", "RETENTION_BLOCKED", "RETENTION_OVERDUE");
 
     private static final int SAMPLES_PER_STATUS = 4;
 

@@ -103,7 +103,8 @@ public final class KafkaClients {
     public static String failure(Properties client, KafkaException e) {
         Throwable cause = e.getCause() instanceof KafkaException ? e.getCause() : e;
         return "Kafka cannot be read at %s: %s"
-                .formatted(client.getProperty(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG), cause.getMessage());
+                        .formatted(client.getProperty(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG), cause.getMessage())
+                + KafkaAcls.missing(client, e).map(" "::concat).orElse("");
     }
 
     /** The settings by name, without those that cannot be read, usually for lack of an ACL. */

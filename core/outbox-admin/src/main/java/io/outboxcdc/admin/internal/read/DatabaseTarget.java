@@ -1,9 +1,12 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.service.PostgresUrl;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -29,6 +32,11 @@ public record DatabaseTarget(
     public DatabaseTarget watching(List<ExpectedSlot> others) {
         return new DatabaseTarget(
                 name, jdbcUrl, user, password, others, walPath, walVolumeBytes, systemIdentifier, standbyUrls);
+    }
+
+    public DatabaseAddress address() {
+        PostgresUrl url = PostgresUrl.parse(jdbcUrl, Map.of()).withDefault("user", user);
+        return new DatabaseAddress(password.isEmpty() ? url : url.withDefault("password", password));
     }
 
     @Override

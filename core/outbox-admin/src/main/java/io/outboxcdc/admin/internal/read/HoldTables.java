@@ -8,7 +8,9 @@ import io.outboxcdc.sql.internal.task.ShardNames;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -21,6 +23,14 @@ public record HoldTables(List<TableId> outboxes) {
             WHERE relkind = 'v' AND right(relname, 8) = '_waiting'
               AND (? OR has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'))""";
 
+    private static final String LIST = """
+            SELECT aggregate_id, coalesce(string_agg(DISTINCT nullif(aggregate_type, ''), ', '), ''),
+                coalesce((array_agg(event_id ORDER BY place) FILTER (WHERE reason IS NOT NULL))[1], ''),
+                coalesce((array_agg(reason ORDER BY place) FILTER (WHERE reason IS NOT NULL))[1], ''),
+                min(held_at), count(*) FILTER (WHERE reason IS NULL),
+                coalesce((array_agg(event_id ORDER BY place) FILTER (WHERE reason IS NULL))[1:%d], '{}')
+            FROM %s AS waiting WHERE NOT releasing AND aggregate_id = coalesce(?::text, aggregate_id)
+            GROUP BY aggregate_id ORDER BY min(held_at), aggregate_id LIMIT ? OFFSET ?""";
     private static final String COUNT = """
             SELECT count(*), coalesce(sum(events), 0) FROM (
                 SELECT count(*) FILTER (WHERE reason IS NULL) AS events FROM %s AS waiting WHERE NOT releasing GROUP BY aggregate_id) AS held""";
@@ -55,7 +65,41 @@ public record HoldTables(List<TableId> outboxes) {
                 .collect(Collectors.joining(" UNION ALL ", "(", ")"));
     }
 
-    HeldCount count(Connection connection, List<String> slots) throws SQLException {
+    /**
+     * An aggregate whose events wait for a dead letter.
+     *
+     * @param letter the event id of its first dead letter
+     * @param events the ids of the first waiting events, in order
+     */
+    public record Held(
+            String id, String type, String letter, String reason, String since, long waiting, List<String> events) {}
+
+    /** A page of the held aggregates, oldest first, each with up to {@code events} ids. {@code id} selects one. */
+    public List<Held> list(
+            Connection connection, List<String> slots, Optional<String> id, int events, int limit, long offset)
+            throws SQLException {
+        return isEmpty()
+                ? List.of()
+                : Sql.list(
+                        connection,
+                        LIST.formatted(events, waiting(slots)),
+                        row -> new Held(
+                                row.getString(1),
+                                row.getString(2),
+                                row.getString(3),
+                                row.getString(4),
+                                row.getTimestamp(5)
+                                        .toInstant()
+                                        .truncatedTo(ChronoUnit.SECONDS)
+                                        .toString(),
+                                row.getLong(6),
+                                List.of((String[]) row.getArray(7).getArray())),
+                        id.orElse(null),
+                        limit,
+                        offset);
+    }
+
+    public HeldCount count(Connection connection, List<String> slots) throws SQLException {
         return isEmpty()
                 ? HeldCount.NONE
                 : Sql.list(

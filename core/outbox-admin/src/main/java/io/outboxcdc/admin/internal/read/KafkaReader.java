@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.internal.kafka.KafkaAcls;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.KafkaFacts;
@@ -94,7 +95,8 @@ public final class KafkaReader implements AutoCloseable {
                             : "Kafka cannot be read: ")
                     + e.getMessage()
                     // A failure to create the client has its reason in the cause.
-                    + (e.getCause() instanceof KafkaException cause ? ": " + cause.getMessage() : "");
+                    + (e.getCause() instanceof KafkaException cause ? ": " + cause.getMessage() : "")
+                    + KafkaAcls.missing(settings, e).map(" "::concat).orElse("");
             warnOnce(failure);
             return Reading.unknown(failure);
         }

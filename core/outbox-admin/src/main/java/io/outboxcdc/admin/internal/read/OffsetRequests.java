@@ -3,6 +3,7 @@ package io.outboxcdc.admin.internal.read;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.service.Daemons;
 import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
@@ -76,11 +77,10 @@ final class OffsetRequests {
         running = new Request(
                 context,
                 CompletableFuture.supplyAsync(
-                        () -> new Response(connect.apply(context.connector()), System.nanoTime() - start), work -> {
-                            Thread thread = new Thread(work, "slot-monitor-offsets");
-                            thread.setDaemon(true);
-                            thread.start();
-                        }));
+                        () -> new Response(connect.apply(context.connector()), System.nanoTime() - start),
+                        work -> Daemons.named("slot-monitor-offsets")
+                                .newThread(work)
+                                .start()));
         return collect(timeout);
     }
 

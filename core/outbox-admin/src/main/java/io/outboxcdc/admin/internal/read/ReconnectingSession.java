@@ -2,6 +2,7 @@ package io.outboxcdc.admin.internal.read;
 
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.service.ConnectionFailure;
 import io.outboxcdc.sql.internal.Backoff;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +56,8 @@ final class ReconnectingSession implements AutoCloseable {
             lastFailure = lastFailure.lines().findFirst().orElse(lastFailure);
             if (SqlErrors.lacksPrivilege(e)) {
                 lastFailure +=
-                        "; the monitor's user needs pg_monitor and the privileges that sql/50_grants.sql grants to"
-                                + " outbox_monitor";
+                        "; the monitor's user needs pg_monitor and the privileges that sql/50_grants.sql grants to outbox_monitor. Ask an administrator to run outboxctl schema apply and: GRANT pg_monitor TO "
+                                + TableId.quote(target.user()) + ";";
             }
             if (e.getSQLState() != null && e.getSQLState().startsWith(LOGIN_REFUSED)) {
                 lastFailure += "; check the monitor's user and password, and pg_hba.conf";

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.connect.Poll;
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.admin.inbox.ParkedMessages;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.kafka.KafkaAcls;
 import io.outboxcdc.admin.internal.state.Backlog;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.HeldCount;
@@ -13,6 +14,7 @@ import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.admin.model.TransformChain;
+import io.outboxcdc.service.Daemons;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,11 +53,7 @@ public final class UnresolvedCounts implements AutoCloseable {
     private final DatabaseTarget database;
     private final Function<ExpectedSlot, Map<String, String>> kafka;
     private final ReconnectingSession connection;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
-        Thread daemon = new Thread(work, "unresolved-counts");
-        daemon.setDaemon(true);
-        return daemon;
-    });
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("unresolved-counts"));
     private final Map<Map<String, String>, TopicScanner> scanners = new HashMap<>();
     private final Map<String, DeadLetterReader> readers = new HashMap<>();
     private final Map<String, String> problems = new HashMap<>();
@@ -278,8 +276,10 @@ public final class UnresolvedCounts implements AutoCloseable {
         } catch (KafkaException e) {
             // Report only the exception's class. Its message contains times, so every attempt would look like a new
             // problem.
-            return Reading.unknown(
-                    Objects.requireNonNullElse(e.getCause(), e).getClass().getSimpleName() + " from Kafka");
+            return Reading.unknown(Objects.requireNonNullElse(e.getCause(), e)
+                            .getClass()
+                            .getSimpleName() + " from Kafka"
+                    + KafkaAcls.missing(kafka.apply(slot), e).map(". "::concat).orElse(""));
         }
     }
 

@@ -228,7 +228,7 @@ public final class Sampler {
                 reading,
                 connector,
                 heads.getOrDefault(expected.database(), Optional.empty()),
-                expected.connector().flatMap(reference -> kafka(reference, clusters)),
+                expected.connector().filter(sources::readsHeartbeats).flatMap(reference -> kafka(reference, clusters)),
                 server.change(),
                 reading.value().isPresent() && slot.isBeingDecoded(now, found),
                 lag,

@@ -20,6 +20,7 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.kafka.KafkaCluster;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.service.Daemons;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,11 +50,7 @@ public final class Sources implements AutoCloseable {
     private final Map<String, GroupReader> groups = new LinkedHashMap<>();
     private final Map<String, Map<String, ConnectorFacts>> watched = new ConcurrentHashMap<>();
     private final Map<String, String> knownFailures = new ConcurrentHashMap<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
-        Thread thread = new Thread(work, "slot-monitor-reader");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("slot-monitor-reader"));
 
     public Sources(List<DatabaseTarget> databases, List<ConnectTarget> clusters) {
         this(databases, clusters, ConnectReader.TIMEOUT);
@@ -94,6 +91,16 @@ public final class Sources implements AutoCloseable {
 
     Optional<KafkaCluster> kafkaSettings(String cluster) {
         return Optional.ofNullable(kafkaSettings.get(cluster)).flatMap(KafkaSettings::latest);
+    }
+
+    /** False if ACLs hide them. That is a finding, and must not look like a connector that sends none. */
+    boolean readsHeartbeats(ConnectorRef connector) {
+        ConnectorFacts facts =
+                watched.getOrDefault(connector.cluster(), Map.of()).get(connector.name());
+        return facts == null
+                || kafkaSettings(connector.cluster())
+                        .filter(kafka -> kafka.hidesHeartbeats(Pipeline.of(facts.config())))
+                        .isEmpty();
     }
 
     Map<String, ClusterReading> readClusters(Map<String, Map<String, SlotPosition>> slots) {
@@ -159,8 +166,10 @@ public final class Sources implements AutoCloseable {
                 .refresh(known.values().stream()
                         .map(found -> Pipeline.of(found.config()))
                         .toList());
-        return new ClusterReading(
-                target, connectors, Optional.of(kafka.read(List.copyOf(known.values()))), lags.join());
+        List<ConnectorFacts> readable = known.values().stream()
+                .filter(found -> readsHeartbeats(new ConnectorRef(target.name(), found.name())))
+                .toList();
+        return new ClusterReading(target, connectors, Optional.of(kafka.read(readable)), lags.join());
     }
 
     /** Waits for the broker and topic settings that are being read. */

@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.internal.state;
 
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
 
 import java.util.Optional;
@@ -46,6 +47,11 @@ public record ExpectedSlot(
     /** Unique among the monitored slots. */
     public String key() {
         return database + "/" + slot;
+    }
+
+    /** The same for all shards of a pipeline. */
+    public String pipelineKey() {
+        return database + "/" + Shard.of(slot).base();
     }
 
     public TableId tableId() {

@@ -72,6 +72,13 @@ public record Observation(
         return kafka.map(reading -> reading.reason().isPresent()).orElse(false) && !connectReadsKafka();
     }
 
+    /** Whether the slot confirms that an unreadable Kafka stops delivery. */
+    public boolean isStalledByKafka() {
+        return isKafkaDown()
+                && slot().filter(found -> !found.active() || isStalledFor(Thresholds.USUAL.stalledAfter()))
+                        .isPresent();
+    }
+
     /** Whether Kafka is the likely cause. If Kafka is not monitored, an unreadable offset is the only sign of an outage. */
     boolean pointsToKafka() {
         return isKafkaDown() || (kafka.isEmpty() && connectorFacts().isPresent() && !connectReadsKafka());

@@ -20,15 +20,26 @@ class StageTest {
     @Test
     void aFaultMarksTheStageThatCausesIt() {
         assertThat(failing(healthy().build())).isEmpty();
-        assertThat(failing(healthy().unreadable("refused"))).containsExactly("Database");
+
         assertThat(failing(healthy().publicationWithoutTable().build())).containsExactly("Slot");
         assertThat(failing(healthy().connector("PAUSED", "PAUSED").build())).containsExactly("Connector");
         assertThat(failing(healthy().inactive().build())).containsExactly("Connector");
-        assertThat(failing(healthy().inactive().kafkaDown().build())).containsExactly("Topics");
+        assertThat(failing(healthy().inactive().kafkaDown().offsetUnreadable().build()))
+                .containsExactly("Topics");
+        // Connect reads Kafka, so only the monitor cannot.
+        assertThat(failing(healthy().inactive().kafkaDown().build())).containsExactly("Connector");
         assertThat(failing(healthy().taskFailure("TOPIC_MISSING: gone").build()))
                 .containsExactly("Connector", "Topics");
         assertThat(failing(healthy().taskFailure("STREAM_FAILED: reset").build()))
                 .containsExactly("Connector");
+    }
+
+    @Test
+    void whatCannotBeReadIsUnknownWhileTheSlotAdvances() {
+        assertThat(failing(healthy().unreadable("refused"))).isEmpty();
+        assertThat(Stage.database(Reading.unknown("refused")).health()).isEqualTo(Health.UNKNOWN);
+        assertThat(Stage.topics(healthy().kafkaDown().build(), Optional.empty()).health())
+                .isEqualTo(Health.UNKNOWN);
     }
 
     @Test

@@ -1,0 +1,142 @@
+package io.outboxcdc.cli.connector;
+
+import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.cli.arguments.ConnectArgument;
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.operations.deploy.ConnectorControl;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** The options and the report of the commands that change a connector's state. */
+public abstract class ControlCommand implements Callable<Integer> {
+    @Mixin
+    private ConnectArgument connect = new ConnectArgument();
+
+    @Mixin
+    CommandOutput output = new CommandOutput();
+
+    @Mixin
+    private DatabaseArgument database = new DatabaseArgument();
+
+    @Option(
+            names = "--connector",
+            paramLabel = "NAME",
+            description = "The connector, or else its shards" + ConnectArgument.DEFAULT_CONNECTOR)
+    private @Nullable String connector;
+
+    abstract ConnectorControl.Summary change(ConnectorControl control, String name);
+
+    @Override
+    public Integer call() {
+        ConnectorControl control = new ConnectorControl(connect.client(), connect::reader, database.optional());
+        String pipeline = connect.connector(connector);
+        List<String> all = control.connect().withShards(pipeline);
+        // While a pipeline is resharded, its name means the former connector.
+        List<String> names = all.contains(pipeline) ? List.of(pipeline) : all;
+        if (names.isEmpty()) {
+            throw new CommandFailure(
+                    "There is no connector " + pipeline + " at " + connect.url() + ". Run outboxctl list.");
+        }
+        List<ConnectorControl.Summary> results = new ArrayList<>();
+        for (String name : names) {
+            ConnectorControl.Summary result = change(control, name);
+            results.add(result);
+            output.say("Connector " + name + " is " + result.state() + "."
+                    + (result.state().equals("RUNNING") ? "" : " " + consequence(result)));
+        }
+        output.put("connectors", results);
+        return output.finish("done", 0);
+    }
+
+    /** What it means for the database that the connector does not read. */
+    private static String consequence(ConnectorControl.Summary connector) {
+        if (connector.slot().isEmpty()) {
+            return "Events are lost if the server purges the binlog before a connector has read it.";
+        }
+        String retains =
+                "While no connector reads it, slot " + connector.slot() + " retains all WAL that the server writes";
+        Long retained = connector.retainedBytes();
+        Long remaining = connector.remainingBytes();
+        if (retained == null) {
+            return retains + ", which can fill the disk or invalidate the slot.";
+        }
+        return retains + ", " + Words.bytes(retained) + " so far. "
+                + (remaining == null
+                        ? "max_slot_wal_keep_size sets no limit, so that can fill the disk."
+                        : "After another " + Words.bytes(Math.max(0, remaining))
+                                + ", the slot is lost and must be recovered.");
+    }
+
+    /** The {@code pause} command. */
+    @Command(
+            name = "pause",
+            description = "Pauses the connector, which stays connected. Its slot retains WAL until it resumes.")
+    public static final class Pause extends ControlCommand {
+        @Override
+        ConnectorControl.Summary change(ConnectorControl control, String name) {
+            control.pause(name);
+            return control.summary(name);
+        }
+    }
+
+    /** The {@code stop} command. */
+    @Command(
+            name = "stop",
+            description = "Stops the connector and frees its slot, which retains WAL until the connector resumes.")
+    public static final class Stop extends ControlCommand {
+        @Option(
+                names = "--delete-offset",
+                description = "Also delete its offset. It then resumes at the slot's position, which can duplicate"
+                        + " events or hide a gap. Use it only where a runbook says so.")
+        private boolean deleteOffset;
+
+        @Option(
+                names = "--delete-connector",
+                description = "Also delete the connector. Its slot stays until you drop it.")
+        private boolean deleteConnector;
+
+        @Override
+        ConnectorControl.Summary change(ConnectorControl control, String name) {
+            control.stop(name);
+            if (deleteOffset) {
+                control.connect().deleteOffsets(name);
+                output.say("Deleted the offset of connector " + name + ".");
+            }
+            ConnectorControl.Summary stopped = control.summary(name);
+            return deleteConnector && control.connect().delete(name)
+                    ? new ConnectorControl.Summary(
+                            name, "DELETED", stopped.slot(), stopped.retainedBytes(), stopped.remainingBytes())
+                    : stopped;
+        }
+    }
+
+    /** The {@code resume} command. */
+    @Command(name = "resume", description = "Resumes a paused or stopped connector, and waits until its task runs.")
+    public static final class Resume extends ControlCommand {
+        @Override
+        ConnectorControl.Summary change(ConnectorControl control, String name) {
+            control.resume(name);
+            return control.summary(name);
+        }
+    }
+
+    /** The {@code restart} command. */
+    @Command(
+            name = "restart",
+            description = "Restarts a running or failed connector at its offset, and waits until its task runs.")
+    public static final class Restart extends ControlCommand {
+        @Override
+        ConnectorControl.Summary change(ConnectorControl control, String name) {
+            control.restart(name);
+            return control.summary(name);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.outboxcdc.monitor.inspect;
+
+import io.outboxcdc.admin.deadletter.DeadLetter;
+import io.outboxcdc.admin.deadletter.DeadLetterReader;
+import io.outboxcdc.admin.internal.health.CommandHints;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.read.AuditReading;
+import io.outboxcdc.admin.internal.read.HoldTables;
+import io.outboxcdc.admin.kafka.TopicScanner;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads one page of what is stuck in a pipeline. {@code start} is empty text, or the {@code next} of the previous page. */
+record PipelineLists(InspectedPipeline pipeline) {
+    private static final int PAGE = 20;
+    private static final int EVENTS_EACH = 5;
+    private static final String FINDINGS = """
+            SELECT event_id, state, found_at FROM %s WHERE pipeline = ?
+                AND (state IN ('missing', 'unverified') OR state = 'duplicated' AND found_at > now() - interval '1 hour')
+            ORDER BY state <> 'missing', found_at, event_id LIMIT ? OFFSET ?""";
+
+    /** {@code next} is empty on the last page. */
+    record Page(List<Map<String, Object>> items, String next) {}
+
+    Page letters(String start) throws SQLException {
+        List<Map<String, Object>> items = new ArrayList<>();
+        try (Connection connection = pipeline.connect();
+                TopicScanner scanner = new TopicScanner(pipeline.cluster().kafka())) {
+            Optional<String> next = new DeadLetterReader(scanner)
+                    .page(
+                            connection,
+                            pipeline.tables(),
+                            pipeline.pipeline().deadLetterTopics(),
+                            start,
+                            PAGE,
+                            entry -> items.add(item(entry.letter())));
+            return new Page(items, next.orElse(""));
+        }
+    }
+
+    private Map<String, Object> item(DeadLetter letter) {
+        return Map.of(
+                "id",
+                letter.id(),
+                "reason",
+                letter.reason(),
+                "message",
+                letter.message(),
+                "time",
+                Instant.ofEpochMilli(letter.record().timestamp()).toString(),
+                "command",
+                redrive(letter.id(), letter.position()));
+    }
+
+    Page holds(String start) throws SQLException {
+        try (Connection connection = pipeline.connect()) {
+            HoldTables tables = HoldTables.of(
+                    connection,
+                    table -> pipeline.slot().isEmpty() || pipeline.tables().contains(table),
+                    false);
+            return page(
+                    start,
+                    tables
+                            .list(connection, pipeline.slots(), Optional.empty(), EVENTS_EACH, PAGE + 1, offset(start))
+                            .stream()
+                            .map(held -> Map.<String, Object>of(
+                                    "aggregate", held, "command", redrive(held.letter(), "EVENT_ID")))
+                            .toList());
+        }
+    }
+
+    Page findings(String start) throws SQLException {
+        try (Connection connection = pipeline.connect()) {
+            String slot = pipeline.slots().stream().findFirst().orElse("");
+            Optional<TableId> home = AuditReading.home(connection, pipeline.tables(), slot);
+            return page(
+                    start,
+                    home.isEmpty()
+                            ? List.of()
+                            : Sql.list(
+                                    connection,
+                                    FINDINGS.formatted(Sql.related(home.get(), "audit_event")
+                                            .sql()),
+                                    row -> Map.of(
+                                            "id",
+                                            row.getString(1),
+                                            "state",
+                                            row.getString(2),
+                                            "time",
+                                            row.getTimestamp(3).toInstant().toString(),
+                                            "command",
+                                            pipeline.hints()
+                                                    .complete(
+                                                            row.getString(2).equals("missing")
+                                                                    ? "outboxctl slot recover"
+                                                                    : "outboxctl audit list")),
+                                    slot,
+                                    PAGE + 1,
+                                    offset(start)));
+        }
+    }
+
+    /** Uses {@code otherwise} for an id that the command line would take for an option or a file, or that a terminal would act on. */
+    private String redrive(String id, String otherwise) {
+        boolean plain = id.matches("[^-@\\p{C}]\\P{C}{0,199}");
+        return pipeline.hints().complete("outboxctl deadletters redrive") + " "
+                + CommandHints.quoted(plain ? id : otherwise);
+    }
+
+    private static long offset(String start) {
+        return start.matches("\\d{1,9}") ? Long.parseLong(start) : 0;
+    }
+
+    /** {@code items} has one more than a page if there is a next one. */
+    private static Page page(String start, List<Map<String, Object>> items) {
+        return items.size() > PAGE
+                ? new Page(items.subList(0, PAGE), Long.toString(offset(start) + PAGE))
+                : new Page(items, "");
+    }
+}

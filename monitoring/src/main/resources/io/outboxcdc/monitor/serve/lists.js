@@ -1,0 +1,154 @@
+"use strict";
+
+/** Each read reaches the database or Kafka, so a list is reread only this often, or when its count changes. */
+const REREAD_MS = 30000;
+const GROUP_STATES = {
+  "passed": ["good", "has passed it"],
+  "not-reached": ["middling", "has not reached it yet"],
+  "no-offset": ["quiet", "has no offset in this topic"],
+  "waiting": ["middling", "has stored it in its inbox, where it waits"],
+  "parked": ["bad", "has parked it"],
+};
+const EVENT_TONES = { delivered: "good", lost: "bad", "dead-lettered": "bad" };
+
+const LISTS = {
+  holds: {
+    count: row => row.holds,
+    item: ({ aggregate: held, command }) => [
+      heading(held.type + " " + held.id, count(held.waiting, "waiting event") + ", since " + time(held.since)),
+      line("Held by dead letter ", eventLink(held.letter), " (" + held.reason + ")"),
+      ...held.events.map(id => line("Waiting: ", eventLink(id))),
+      ...held.waiting > held.events.length ? [element("p", "quiet", "and " + (held.waiting - held.events.length) + " more")] : [],
+      commandBox(command)],
+  },
+  letters: {
+    count: row => row.dead_letters,
+    item: letter => [heading(eventLink(letter.id), letter.reason + ", " + time(letter.time)),
+      element("p", "", letter.message), commandBox(letter.command)],
+  },
+  findings: {
+    // The audit has other findings than missing events, so this list is read even at 0.
+    count: row => row.audit_age_seconds === undefined && !row.missing ? 0 : 1 + (row.missing ?? 0),
+    item: (finding, next) => [heading(eventLink(finding.id), finding.state + ", " + time(finding.time)),
+      ...finding.command === next?.command ? [] : [commandBox(finding.command)]],
+  },
+};
+let inspected = { pipeline: undefined, lists: {} };
+
+function line(...parts) {
+  const made = element("p");
+  made.append(...parts);
+  return made;
+}
+
+function heading(title, note) {
+  const name = element("strong");
+  name.append(title);
+  const made = element("div", "title");
+  made.append(name, element("span", "quiet", note));
+  return made;
+}
+
+function eventLink(id) {
+  return id ? link("#" + new URLSearchParams({ pipeline: inspected.pipeline, event: id }), id) : "(no id)";
+}
+
+/** Resolves to the result, or to `{ error }`. */
+async function inspect(route, parameters) {
+  const token = sessionStorage.getItem("token");
+  try {
+    const response = await fetch("api/pipeline/" + route + "?" + new URLSearchParams({ pipeline: inspected.pipeline, ...parameters }),
+      { headers: token ? { Authorization: "Bearer " + token } : {} });
+    byId("token").hidden = response.status !== 401;
+    return await response.json();
+  } catch (failure) {
+    return { error: "The monitor is unreachable." };
+  }
+}
+
+async function readList(name) {
+  const state = inspected.lists[name];
+  const start = state.starts.at(-1);
+  state.readAt = Date.now();
+  const page = await inspect(name, { start });
+  if (inspected.lists[name] !== state || state.starts.at(-1) !== start) return;
+  state.next = page.next;
+  const items = (page.items ?? []).map((item, index) => {
+    const made = element("li");
+    made.append(...LISTS[name].item(item, page.items[index + 1]));
+    return made;
+  });
+  const section = byId(name);
+  section.hidden = name === "findings" && !items.length && start === "" && (!page.error || state.count === 1);
+  replaceChildren(section.querySelector("ul"), items.length ? items : [element("li", "quiet", page.error ?? "None on this page.")]);
+  showPager(section.querySelector(".pager"), state.starts.length - 1, Boolean(page.next));
+}
+
+function turnList(name, step) {
+  const state = inspected.lists[name];
+  if (step < 0 && state.starts.length > 1) state.starts.pop();
+  else if (step > 0 && state.next) state.starts.push(state.next);
+  state.next = "";
+  readList(name);
+}
+
+function showLists(row) {
+  if (inspected.pipeline !== row.pipeline) {
+    inspected = { pipeline: row.pipeline, lists: {} };
+    for (const name of Object.keys(LISTS)) byId(name).hidden = true;
+  }
+  for (const [name, list] of Object.entries(LISTS)) {
+    const state = inspected.lists[name] ??= { starts: [""], readAt: 0 };
+    const now = list.count(row);
+    if (!now) {
+      byId(name).hidden = true;
+      delete inspected.lists[name];
+    } else if (!document.hidden && Date.now() - state.readAt > (now === state.count ? REREAD_MS : REREAD_MS / 6)) {
+      state.count = now;
+      readList(name);
+    }
+  }
+  const id = place().get("event") ?? "";
+  if (inspected.event !== id) findEvent(id);
+}
+
+async function findEvent(id) {
+  const asked = inspected;
+  const result = byId("event");
+  asked.event = byId("event-id").value = id;
+  result.hidden = !id;
+  if (!id) return;
+  result.replaceChildren(element("p", "quiet", "Searching"));
+  result.scrollIntoView({ block: "nearest" });
+  const found = await inspect("event", { id });
+  if (asked !== inspected || asked.event !== id) return;
+  if (found.error) return result.replaceChildren(element("p", "middling", found.error));
+  result.replaceChildren(
+    line("Event " + id + " is ", element("span", "state " + (EVENT_TONES[found.status] ?? "middling"), found.status), ". " + found.explanation),
+    ...found.rows.map(row => line(`Row in ${row.table}: aggregate ${row.type} ${row.key}`, row.created && ", created " + time(row.created))),
+    ...found.records.map(record => line(record.reason ? `Dead letter (${record.reason})` : "Record",
+      ` in ${record.topic}, partition ${record.partition}, offset ${record.offset}, ${time(record.timestamp)}`)),
+    ...found.groups.map(({ group, state }) => line("Group " + group + " ", element("span", ...GROUP_STATES[state]))),
+    ...found.notes.map(note => element("p", "quiet", note)));
+}
+
+function startLists() {
+  for (const name of Object.keys(LISTS)) addPager(byId(name).querySelector(".pager"), step => turnList(name, step));
+  byId("find").addEventListener("submit", event => {
+    event.preventDefault();
+    const id = byId("event-id").value.trim();
+    remember("event", id);
+    findEvent(id);
+  });
+  byId("token").addEventListener("submit", event => {
+    event.preventDefault();
+    useToken(byId("token-value").value);
+    load();
+  });
+}
+
+/** Keeps the token for this tab only, and rereads what was refused. */
+function useToken(token) {
+  sessionStorage.setItem("token", token.replace(/[^!-~]/g, ""));
+  inspected = { pipeline: undefined, lists: {} };
+}
