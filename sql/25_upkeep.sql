@@ -256,7 +256,30 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $limit$
     WHERE large_row_bytes > fitting
 $limit$;
 
--- A query for the event_id of each row that must stay. It is text because two of the tables are optional.
+-- The audits of the registered slots, with their tables from 57_audit.sql, which is optional. A connector with several outboxes
+-- has one audit, which can be stored beside another outbox. Only the owner's tables are read, since querying another role's
+-- object could run that role's code.
+CREATE OR REPLACE FUNCTION public.outbox_audits()
+RETURNS TABLE (pipeline text, checked_at timestamptz, marks regclass, events regclass)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $audits$
+DECLARE
+    states text;
+BEGIN
+    SELECT string_agg(format('SELECT pipeline, checked_at, %s::regclass AS marks, %s::regclass AS events FROM %s',
+        m.oid, e.oid, s.oid::regclass), ' UNION ALL ') INTO states
+    FROM pg_class s
+    JOIN pg_class m ON (m.relname, m.relnamespace, m.relowner) = ((left(s.relname, -5) || 'mark')::name, s.relnamespace, s.relowner)
+    JOIN pg_class e ON (e.relname, e.relnamespace, e.relowner) = ((left(s.relname, -5) || 'event')::name, s.relnamespace, s.relowner)
+    WHERE s.relkind = 'r' AND right(s.relname, 12) = '_audit_state' AND pg_has_role('outbox_owner', s.relowner, 'USAGE');
+    IF states IS NOT NULL THEN
+        RETURN QUERY EXECUTE format('SELECT DISTINCT ON (pipeline) * FROM (%s) AS audit WHERE pipeline = ANY ($1)
+            ORDER BY pipeline, checked_at DESC', states)
+        USING ARRAY(SELECT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') FROM public.outbox_slot);
+    END IF;
+END
+$audits$;
+
+-- A query for the event_id of each row that must stay. It is text because some of the tables are optional.
 CREATE OR REPLACE FUNCTION public.outbox_kept_query() RETURNS text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $query$
     SELECT concat($$SELECT event_id FROM public.outbox_kept_row
@@ -265,12 +288,15 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $query$
               AND NOT checked_for @> ARRAY(SELECT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+\Z', '') FROM public.outbox_slot)$$,
         (SELECT $$ AND event_id NOT IN (SELECT event_id FROM public.outbox_dead_letter WHERE state = 'discarded')$$
          FROM pg_attribute WHERE attrelid = to_regclass('public.outbox_dead_letter') AND attname = 'letter_fingerprint'),
-        CASE WHEN to_regclass('public.outbox_held') IS NOT NULL THEN ' UNION ALL SELECT event_id FROM public.outbox_held' END)
+        CASE WHEN to_regclass('public.outbox_held') IS NOT NULL THEN ' UNION ALL SELECT event_id FROM public.outbox_held' END,
+        (SELECT string_agg(format(' UNION ALL SELECT event_id FROM %s WHERE pipeline = %L AND state = ''unverified''', events, pipeline), '')
+            FROM public.outbox_audits()))
 $query$;
 
 CREATE OR REPLACE FUNCTION public.outbox_kept_reason() RETURNS text
 LANGUAGE sql IMMUTABLE AS $reason$
-    SELECT 'expired rows wait for dead letters to be resolved (outbox_kept_row), or are too large for a letter '
+    SELECT 'expired rows wait for dead letters to be resolved (outbox_kept_row), or for the audit''s unverified events '
+        'to be replayed or accepted (outboxctl audit list), or are too large for a letter '
         'or predate an upgrade or a column change, and wait for outboxctl maintain with access to Connect and Kafka (outbox_large_row)'
 $reason$;
 
@@ -302,29 +328,6 @@ BEGIN
         ON CONFLICT DO NOTHING', source) USING large, places;
 END
 $large$;
-
--- The audits of the registered slots, with their tables from 57_audit.sql, which is optional. A connector with several outboxes
--- has one audit, which can be stored beside another outbox. Only the owner's tables are read, since querying another role's
--- object could run that role's code.
-CREATE OR REPLACE FUNCTION public.outbox_audits()
-RETURNS TABLE (pipeline text, checked_at timestamptz, marks regclass, events regclass)
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $audits$
-DECLARE
-    states text;
-BEGIN
-    SELECT string_agg(format('SELECT pipeline, checked_at, %s::regclass AS marks, %s::regclass AS events FROM %s',
-        m.oid, e.oid, s.oid::regclass), ' UNION ALL ') INTO states
-    FROM pg_class s
-    JOIN pg_class m ON (m.relname, m.relnamespace, m.relowner) = ((left(s.relname, -5) || 'mark')::name, s.relnamespace, s.relowner)
-    JOIN pg_class e ON (e.relname, e.relnamespace, e.relowner) = ((left(s.relname, -5) || 'event')::name, s.relnamespace, s.relowner)
-    WHERE s.relkind = 'r' AND right(s.relname, 12) = '_audit_state' AND pg_has_role('outbox_owner', s.relowner, 'USAGE');
-    IF states IS NOT NULL THEN
-        RETURN QUERY EXECUTE format('SELECT DISTINCT ON (pipeline) * FROM (%s) AS audit WHERE pipeline = ANY ($1)
-            ORDER BY pipeline, checked_at DESC', states)
-        USING ARRAY(SELECT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') FROM public.outbox_slot);
-    END IF;
-END
-$audits$;
 
 -- Whether the audit has found events missing from Kafka.
 CREATE OR REPLACE FUNCTION public.outbox_lacks_events(slot name) RETURNS boolean

@@ -3,7 +3,7 @@
 --
 --   outbox_audit_state  one row per audited pipeline
 --   outbox_audit_mark   checkpoints; deleting all of a pipeline restarts its audit from the present, and releases retention
---   outbox_audit_event  events that are missing from Kafka, duplicated there, or were held when their window was compared
+--   outbox_audit_event  events that are missing from Kafka, unverified, duplicated, or were held when they were compared
 --
 -- A pipeline is named after its slot, without a shard's suffix. The outbox itself is not changed.
 --
@@ -57,10 +57,32 @@ BEGIN
 
     COMMENT ON TABLE public.outbox_audit_state IS 'The last round of the delivery audit.';
     COMMENT ON TABLE public.outbox_audit_mark IS 'Checkpoints of the delivery audit.';
-    COMMENT ON TABLE public.outbox_audit_event IS
-        'Findings of the delivery audit. A missing event suspends retention until it arrives, or its state is set to accepted.';
-END
+    END
 $audit$;
+
+-- The columns and the state for unverified events, which the tables of 0.4.0 lack.
+DO $unverified$
+BEGIN
+    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_audit_event'::regclass AND attname = 'reason') THEN
+        RETURN;
+    END IF;
+    ALTER TABLE public.outbox_audit_state
+        ADD COLUMN routed_at timestamptz; -- rows that were created earlier may have had another routing; NULL if there were none
+    UPDATE public.outbox_audit_state s SET routed_at = coalesce(
+        (SELECT min(taken_at) FROM public.outbox_audit_mark m WHERE m.pipeline = s.pipeline AND m.before_xid >= s.routed_xid), now());
+    ALTER TABLE public.outbox_audit_mark
+        ADD COLUMN listed bigint NOT NULL DEFAULT 0; -- how many of the unverified events got a finding; the others are not auditable
+    EXECUTE (SELECT format('ALTER TABLE public.outbox_audit_event DROP CONSTRAINT %I', conname) FROM pg_constraint
+        WHERE conrelid = 'public.outbox_audit_event'::regclass AND pg_get_constraintdef(oid) LIKE '%''duplicated''%' LIMIT 1);
+    ALTER TABLE public.outbox_audit_event
+        ADD CHECK (state IN ('missing', 'unverified', 'accepted', 'duplicated', 'held')),
+        ADD COLUMN reason text, -- why the event is or was unverified; NULL for a missing one
+        ADD COLUMN aggregate_type text,
+        ADD COLUMN created_at timestamptz;
+    COMMENT ON TABLE public.outbox_audit_event IS
+        'Findings of the delivery audit. Until an event arrives or is accepted, a missing one suspends retention, and an unverified one keeps its row.';
+END
+$unverified$;
 
 -- How often outboxctl has replayed an event. The count is in the row's headers, which the monitor may not read.
 CREATE OR REPLACE FUNCTION public.outbox_replay_count(uuid) RETURNS int

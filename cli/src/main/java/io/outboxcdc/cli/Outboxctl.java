@@ -1,5 +1,6 @@
 package io.outboxcdc.cli;
 
+import io.outboxcdc.cli.audit.AuditCommand;
 import io.outboxcdc.cli.completion.CompletionCommand;
 import io.outboxcdc.cli.connector.ControlCommand;
 import io.outboxcdc.cli.connector.ListCommand;
@@ -64,6 +65,7 @@ import java.util.regex.Pattern;
             FindCommand.class,
             ReplayCommand.class,
             VerifyCommand.class,
+            AuditCommand.class,
             MaintainCommand.class,
             SlotCommand.class,
             DeadLettersCommand.class,

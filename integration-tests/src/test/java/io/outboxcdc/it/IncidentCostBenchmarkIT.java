@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Times the same three commands, each in a new JVM, as one outbox grows through {@code -Dincident.sizes}. */
+/**
+ * Times the same three commands, each in a new JVM, as one outbox grows through {@code -Dincident.sizes}. All its events are newer
+ * than the audit's last table scan, as at the end of the hour.
+ */
 @Tag("benchmark")
 class IncidentCostBenchmarkIT extends RetainedHistory {
 
@@ -36,13 +39,13 @@ class IncidentCostBenchmarkIT extends RetainedHistory {
             load(retained, size);
             retained = size;
             System.out.printf("%tT auditing%n", System.currentTimeMillis());
-            audit();
+            audit(0);
             System.out.printf("%tT running the commands%n", System.currentTimeMillis());
             for (int run = 0; run < RUNS; run++) {
                 incident();
             }
             // A recovery compares the window of a repair again, so the next load must not share it.
-            audit();
+            audit(0);
             seconds.forEach((command, times) -> {
                 Collections.sort(times);
                 double median = times.get(RUNS / 2);
@@ -58,6 +61,16 @@ class IncidentCostBenchmarkIT extends RetainedHistory {
             });
             seconds.clear();
         }
+        // The worst case: the audit has skipped a row, so the hour's records must be read.
+        outbox.execute(
+                "INSERT INTO outbox (aggregate_type, aggregate_id, payload, created_at) VALUES ('order', 'late', '{}', now() - interval '5 minutes')");
+        audit(0);
+        incident();
+        System.out.printf(
+                Locale.ROOT,
+                "%,d retained, one of them backdated, slot: %.1f s%n",
+                retained,
+                seconds.get("slot").get(0));
     }
 
     private void incident() throws Exception {

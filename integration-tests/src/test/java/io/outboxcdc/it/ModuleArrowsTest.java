@@ -248,6 +248,7 @@ class ModuleArrowsTest {
             "io.outboxcdc.operations",
             "..operations.audit",
             "..operations.checkpoint",
+            "..operations.delivery",
             "..operations.verify",
             "..operations.table",
             "..operations.topic"

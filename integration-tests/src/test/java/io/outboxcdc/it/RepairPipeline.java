@@ -275,7 +275,7 @@ final class RepairPipeline implements AutoCloseable {
                         stack.connectUrl().toString()),
                 new PrintWriter(json ? out : text),
                 progress,
-                (line + " --connector=" + connector + (json ? " --yes --output=json" : "")).split(" "));
+                (line + " --connector=" + connector + (json ? output(line) : "")).split(" "));
         return new Result(
                 interrupted.get() ? -1 : exitCode,
                 OperatedPipeline.JSON.readTree(out.toString()),
@@ -286,6 +286,13 @@ final class RepairPipeline implements AutoCloseable {
     public void close() throws SQLException {
         consumer.close();
         database.close();
+    }
+
+    private static String output(String line) {
+        if (line.equals("verify")) {
+            return " --json=-";
+        }
+        return line.matches("(find|doctor|audit list).*") ? " --output=json" : " --yes --output=json";
     }
 
     private SqlScripts scripts() {

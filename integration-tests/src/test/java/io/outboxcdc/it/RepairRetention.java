@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Every row has expired. Which ones go depends on the slots' positions, so the model only says which must stay. */
 record RepairRetention(RepairPipeline pipeline, RepairModel model, RepairAudit audit) {
     /** Backdates the current partition's record, seals it, and creates its successor. */
-    private static final String EXPIRE_PARTITION = """
+    static final String EXPIRE_PARTITION = """
             DELETE FROM outbox_partition WHERE dropped_at IS NOT NULL;
             UPDATE outbox_partition SET range_from = '2020-01-01', range_to = '2020-01-02' WHERE now() BETWEEN range_from AND range_to;
             SELECT outbox_detach_partition(closed) FROM outbox_close_partition();

@@ -34,10 +34,9 @@ abstract class RetainedHistory extends WatchedRecovery {
     private static final int AGGREGATES = 1_000;
     private static final String PAYLOAD = "{\"text\": \"" + "x".repeat(228) + "\"}";
 
-    /** As if written at 100 events per second. */
     private static final String LOAD = """
             INSERT INTO outbox (id, aggregate_type, aggregate_id, payload, created_at)
-            SELECT ('0000000000004000' || '8' || lpad(to_hex(n), 15, '0'))::uuid, 'order', 'k' || n %% %d, '%s', now() - (%d - n) * interval '10 ms'
+            SELECT ('0000000000004000' || '8' || lpad(to_hex(n), 15, '0'))::uuid, 'order', 'k' || n %% %d, '%s', clock_timestamp()
             FROM generate_series(%d, %d) AS n""";
 
     @BeforeAll
@@ -70,7 +69,7 @@ abstract class RetainedHistory extends WatchedRecovery {
                     .mapToObj(RetainedHistory::record)
                     .forEach(producer::send));
             for (int first = from; first < until; first += BATCH) {
-                outbox.execute(LOAD.formatted(AGGREGATES, PAYLOAD, until, first, Math.min(until, first + BATCH) - 1));
+                outbox.execute(LOAD.formatted(AGGREGATES, PAYLOAD, first, Math.min(until, first + BATCH) - 1));
             }
             records.get();
         }
@@ -87,12 +86,17 @@ abstract class RetainedHistory extends WatchedRecovery {
 
     /** Stores two complete checkpoints, the second of which starts after all records so far. */
     static void audit() throws Exception {
+        audit(Long.MAX_VALUE);
+    }
+
+    /** Above {@code smallTableBytes}, the checkpoints are incomplete, as they are between the hourly scans. */
+    static void audit(long smallTableBytes) throws Exception {
         Pipeline connector = Pipeline.of(ConnectorVariant.shipped("outbox-connector.json"));
         Audit audit = new Audit(
                 new DatabaseAddress(
                         PostgresUrl.parse(pipeline.stack().postgres().jdbcUrl(), Map.of())),
                 NAME,
-                Long.MAX_VALUE);
+                smallTableBytes);
         String newest = "SELECT coalesce(max(before_xid), 0) FROM outbox_audit_mark";
         for (int checkpoint = 0; checkpoint < 2; checkpoint++) {
             String previous = outbox.text(newest);

@@ -32,13 +32,16 @@ class ScaleOutIT {
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
             pipeline.deployConnector();
             ShardedStack sharded = new ShardedStack(pipeline.stack(), folder, 4);
-            try (NumberedLoad load = new NumberedLoad(pipeline.stack().postgres(), "scaled")) {
+            try (NumberedLoad load = new NumberedLoad(pipeline.stack().postgres(), "scaled");
+                    BackgroundAudit audit = new BackgroundAudit(
+                            pipeline.stack(), pipeline.stack().postgres())) {
                 load.awaitProgress();
                 reshard(sharded, load);
                 killAWorker(sharded);
                 load.awaitProgress();
 
                 load.assertDelivered(topics);
+                audit.assertNoAlarm();
             }
             sharded.run(0, "verify");
             OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());

@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.client.ledger.Finding.Kind;
@@ -58,6 +59,15 @@ record RecoveryReport(CommandOutput output) {
         if (!used.isEmpty()) {
             output.say(used.note());
             output.put("checkpoint", used.time().toString());
+        }
+    }
+
+    /** The audit closes a finding only when its event arrives, which one that could not be replayed never does. */
+    void openFindings(AuditFacts audit) {
+        if (audit.missing().count() + audit.unverified().count() > 0) {
+            output.say(
+                    "The audit closes the findings of replayed events at its next round. Then run outboxctl audit list to see"
+                            + " those that remain, and outboxctl audit accept to give them up.");
         }
     }
 

@@ -189,6 +189,7 @@ final class SlotRecoverCommand implements Callable<Integer> {
         plan.losses()
                 .forEach(loss ->
                         output.say("warning: the verification does not cover this accepted loss: " + loss + "."));
+        report.openFindings(planner.audit());
         output.say("Verifying.");
         if (!recovery.awaitTask()) {
             output.say(

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.BackgroundAudit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +32,8 @@ class LaggingStandbyIT {
 
     private void failOver(Profile profile) throws Exception {
         try (SynchronizedPair cluster = new SynchronizedPair(folder);
-                FailoverRun run = new FailoverRun(cluster, profile, folder)) {
+                FailoverRun run = new FailoverRun(cluster, profile, folder);
+                BackgroundAudit audit = new BackgroundAudit(run.stack().stack(), cluster.address())) {
             List<UUID> expired = run.deliver(20);
             cluster.prepareStandby();
             assertThat(run.outboxctl("deploy", "--dry-run", "../connector-configs/" + profile.file()))
@@ -41,6 +43,7 @@ class LaggingStandbyIT {
 
             Set<UUID> abandoned = run.assertEveryRowArrivedInOrder();
             assertThat(abandoned).hasSize(300);
+            audit.assertNoAlarm();
             for (UUID id : expired) {
                 run.stack().execute("DELETE FROM outbox WHERE id = '" + id + "'");
             }

@@ -5,12 +5,15 @@ import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.internal.health.Health;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.doctor.Diagnosis;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Test;
 
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -42,7 +45,17 @@ class AuditLossIT extends AuditedDatabase {
         audit = newAudit(0);
         assertThat(missing()).containsExactly(lost.get(1));
 
-        database.run(stage().detail().substring(stage().detail().indexOf("UPDATE")));
+        assertThat(stage().detail()).contains("outboxctl audit accept --missing");
+        PrintWriter ignored = new PrintWriter(Writer.nullWriter());
+        assertThat(Outboxctl.run(
+                        Map.of("JDBC_URL", database.url("outbox_monitor")),
+                        ignored,
+                        ignored,
+                        "audit",
+                        "accept",
+                        "--missing",
+                        "--yes"))
+                .isZero();
         assertThat(missing()).isEmpty();
         assertThat(stage().health()).isEqualTo(Health.HEALTHY);
         assertThat(database.one("SELECT outbox_slots_behind(NULL)")).isEqualTo("null");

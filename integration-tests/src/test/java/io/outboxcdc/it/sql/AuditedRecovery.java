@@ -7,6 +7,7 @@ import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.slot.Incident;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.RecoveryKafka;
+import io.outboxcdc.operations.slot.RemovedRecords;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotReplay;
@@ -55,6 +56,12 @@ final class AuditedRecovery implements AutoCloseable {
         incident.useCheckpoints("outbox");
         replay.skip(incident);
         replay.rehearse(Instant.EPOCH);
+    }
+
+    /** Also skips the absent rows that were delivered. */
+    RemovedRecords.Counts explainAbsences() throws Exception {
+        replay.skip(incident.removedRecords(Optional.empty(), false, false));
+        return replay.rehearse(Instant.EPOCH).removed();
     }
 
     /** Returns the events that a new slot delivers. */

@@ -38,6 +38,24 @@ class CheckpointRecoveryIT extends AuditedDatabase {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void theWindowsSinceTheLastSweepAreNotReadAgainUnlessTheySkippedARow(boolean backdated) throws Exception {
+        auditedHistory();
+        audit = newAudit(0);
+        if (backdated) {
+            kafka.publish("outbox.event.late", database.query(insert("late", 1, "now() - interval '5 minutes'")));
+        }
+        deliver(500);
+        checkpoint();
+        List<String> lost = write("order", 3);
+        kafka.recordsRead = 0;
+
+        assertReplays(lost, true);
+
+        assertThat(kafka.recordsRead).isBetween(backdated ? 500L : 0L, backdated ? 1100L : 30L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     void withoutCheckpointsTheTableIsReadTwice(boolean partitioned) throws Exception {
         database.install(partitioned ? PARTITIONED : SqlScripts.bundled());
         deliver(40_000);

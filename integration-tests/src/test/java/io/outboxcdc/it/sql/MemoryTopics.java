@@ -10,6 +10,7 @@ import org.apache.kafka.common.TopicPartition;
 
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,6 +47,7 @@ final class MemoryTopics implements TopicLog {
     final Map<String, Topic> visible = new HashMap<>();
     final Set<String> hidden = new HashSet<>();
     long recordsRead;
+    Duration nextReadTakes = Duration.ZERO;
 
     Topic topic(String name) {
         return visible.computeIfAbsent(name, unused -> new Topic());
@@ -98,6 +101,8 @@ final class MemoryTopics implements TopicLog {
     @Override
     public void read(List<Range> ranges, TopicScanner.Batches<ConsumerRecord<byte[], byte[]>> batches)
             throws SQLException {
+        LockSupport.parkNanos(nextReadTakes.toNanos());
+        nextReadTakes = Duration.ZERO;
         for (Range range : ranges) {
             List<ConsumerRecord<byte[], byte[]>> batch = topic(range.partition().topic()).records.stream()
                     .filter(record -> record.offset() >= range.start() && record.offset() < range.end())

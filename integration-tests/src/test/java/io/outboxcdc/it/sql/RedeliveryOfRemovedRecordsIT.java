@@ -1,10 +1,10 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.operations.delivery.TopicCleanup;
+import io.outboxcdc.operations.delivery.TopicCleanup.Compaction;
 import io.outboxcdc.operations.slot.RemovedRecords;
 import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.verify.TopicCleanup;
-import io.outboxcdc.operations.verify.TopicCleanup.Compaction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,6 +60,7 @@ class RedeliveryOfRemovedRecordsIT extends EachPostgresVersion {
                     new SlotReplay(connection, "outbox", 0, OutboxTables.of(Optional.empty()), Recovery.WRITE_PAUSE);
             redelivery.skip(new RemovedRecords(
                     Map.of("order", new TopicCleanup(compaction, later.filter(time -> expired))),
+                    Map.of(),
                     later,
                     contiguous,
                     false));

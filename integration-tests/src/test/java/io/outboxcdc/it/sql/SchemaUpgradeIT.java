@@ -150,7 +150,7 @@ class SchemaUpgradeIT extends EachPostgresVersion {
                 .isEqualTo("outdated");
     }
 
-    private static SqlScripts released(String release) throws IOException {
+    static SqlScripts released(String release) throws IOException {
         String suffix = release.equals("0.1.0") ? "" : "-" + release;
         try (FileSystem zip = FileSystems.newFileSystem(Path.of("src/test/resources/released-sql" + suffix + ".zip"))) {
             return SqlScripts.inFolder(zip.getPath("sql"));

@@ -13,7 +13,7 @@ final class Codecs {
     static final Codec<CommittedEvent> COMMITTED = new Codec<>() {
         @Override
         public int bytes() {
-            return ID + AggregateKey.BYTES + Long.BYTES + 1 + SEQUENCE;
+            return ID + AggregateKey.BYTES + Long.BYTES + 1 + SEQUENCE + Integer.BYTES;
         }
 
         @Override
@@ -24,6 +24,7 @@ final class Codecs {
             Sequence sequence = event.sequence();
             to.put((byte) ((sequence == null ? 0 : 1) | (event.retained() ? 2 : 0) | (event.selected() ? 4 : 0)));
             writeSequence(sequence == null ? Sequence.of(0) : sequence, to);
+            to.putInt(event.label());
         }
 
         @Override
@@ -39,7 +40,8 @@ final class Codecs {
                     createdAtMicros,
                     (flags & 2) != 0,
                     (flags & 1) != 0 ? sequence : null,
-                    (flags & 4) != 0);
+                    (flags & 4) != 0,
+                    from.getInt());
         }
     };
 

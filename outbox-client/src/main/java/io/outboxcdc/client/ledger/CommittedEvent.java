@@ -11,6 +11,7 @@ import java.util.UUID;
  * @param retained whether the event is within its topic's retention
  * @param sequence its position in its aggregate, or null to skip the order check
  * @param selected false for a row outside the selection, which only serves to check the order of selected rows
+ * @param label see {@link RowLabels}
  */
 record CommittedEvent(
         UUID id,
@@ -18,7 +19,8 @@ record CommittedEvent(
         long createdAtMicros,
         boolean retained,
         @Nullable Sequence sequence,
-        boolean selected) {
+        boolean selected,
+        int label) {
 
     /** Sorts by id. Among rows that share an id, the oldest selected one comes first. */
     static final Comparator<CommittedEvent> ORDER = Comparator.comparing(CommittedEvent::id)

@@ -142,6 +142,6 @@ public final class Ledger {
     }
 
     private static CommittedEvent event(UUID id, Aggregate aggregate, long sequence) {
-        return new CommittedEvent(id, AggregateKey.of(aggregate), 0, true, Sequence.of(sequence), true);
+        return new CommittedEvent(id, AggregateKey.of(aggregate), 0, true, Sequence.of(sequence), true, RowLabels.NONE);
     }
 }

@@ -4,7 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -50,7 +52,18 @@ public final class Reconciliation implements AutoCloseable {
      */
     public void committed(
             UUID id, Aggregate aggregate, long createdAtMicros, boolean retained, @Nullable Sequence sequence) {
-        rows.add(new CommittedEvent(id, AggregateKey.of(aggregate), createdAtMicros, retained, sequence, true));
+        committed(id, aggregate, createdAtMicros, retained, sequence, RowLabels.NONE);
+    }
+
+    /** Records a row with a label, a number that {@link #judgeLabelled} passes back. */
+    public void committed(
+            UUID id,
+            Aggregate aggregate,
+            long createdAtMicros,
+            boolean retained,
+            @Nullable Sequence sequence,
+            int label) {
+        rows.add(new CommittedEvent(id, AggregateKey.of(aggregate), createdAtMicros, retained, sequence, true, label));
     }
 
     /**
@@ -61,7 +74,12 @@ public final class Reconciliation implements AutoCloseable {
      * @param sequence as for {@link #committed}
      */
     public void neighbour(UUID id, Aggregate aggregate, boolean retained, @Nullable Sequence sequence) {
-        rows.add(new CommittedEvent(id, AggregateKey.of(aggregate), 0, retained, sequence, false));
+        neighbour(id, aggregate, retained, sequence, RowLabels.NONE);
+    }
+
+    /** Records a row outside the selection with a label. */
+    public void neighbour(UUID id, Aggregate aggregate, boolean retained, @Nullable Sequence sequence, int label) {
+        rows.add(new CommittedEvent(id, AggregateKey.of(aggregate), 0, retained, sequence, false, label));
     }
 
     /** Records a delivery. Calls can come in any order. */
@@ -80,10 +98,16 @@ public final class Reconciliation implements AutoCloseable {
      * @param findings receives the findings by id, followed by those about order
      */
     public Tally judge(Settlement settlement, Consumer<Finding> findings) {
+        return judgeLabelled(settlement, (finding, label, createdAtMicros) -> findings.accept(finding));
+    }
+
+    /** Like {@link #judge}, for rows with labels. */
+    public Tally judgeLabelled(Settlement settlement, RowLabels labels) {
         try (SpillingSort<Arrival> arrivals =
                 new SpillingSort<>(Codecs.ARRIVAL, Arrival.ORDER, folder, eventsInMemory)) {
-            DeliveryRules rules = new DeliveryRules(settlement, findings, arrivals::add);
-            new MergeJoin(rows.sorted(), sightings.sorted(), replays.sorted()).judge(rules);
+            MergeJoin join = new MergeJoin(rows.sorted(), sightings.sorted(), replays.sorted(), labels);
+            DeliveryRules rules = new DeliveryRules(settlement, join::report, arrivals::add);
+            join.judge(rules);
             rules.order(arrivals.sorted());
             return rules.tally();
         }
@@ -101,11 +125,21 @@ public final class Reconciliation implements AutoCloseable {
         private final Iterator<CommittedEvent> rows;
         private final Iterator<Sighting> sightings;
         private final Iterator<Sighting> replays;
+        private final RowLabels labels;
+        /** The labels of the rows that are being evaluated, of which {@code current} is the first. */
+        private final List<Integer> currentLabels = new ArrayList<>();
+
+        private @Nullable CommittedEvent current;
         private @Nullable Sighting replay;
         private @Nullable CommittedEvent row;
         private @Nullable Sighting sighting;
 
-        MergeJoin(Iterator<CommittedEvent> rows, Iterator<Sighting> sightings, Iterator<Sighting> replays) {
+        MergeJoin(
+                Iterator<CommittedEvent> rows,
+                Iterator<Sighting> sightings,
+                Iterator<Sighting> replays,
+                RowLabels labels) {
+            this.labels = labels;
             this.replays = replays;
             this.rows = rows;
             this.sightings = sightings;
@@ -119,22 +153,45 @@ public final class Reconciliation implements AutoCloseable {
                 CommittedEvent event = row;
                 Sighting next = sighting;
                 if (event != null && (next == null || event.id().compareTo(next.id()) <= 0)) {
+                    current = event;
                     rules.committed(
                             event,
                             rowsOf(event.id(), true),
                             rowsOf(event.id(), false),
                             sightingsOf(event.id()),
                             replaysOf(event.id()));
+                    current = null;
+                    currentLabels.clear();
                 } else if (next != null) {
                     rules.withoutRow(next.id(), sightingsOf(next.id()));
                 }
             }
         }
 
+        void report(Finding finding) {
+            if (current == null) {
+                labels.take(finding, RowLabels.NONE, 0);
+            } else {
+                labels.take(finding, current.label(), current.createdAtMicros());
+            }
+        }
+
+        private boolean counts(Sighting record) {
+            for (int label : currentLabels) {
+                if (labels.counts(label, record.position())) {
+                    return true;
+                }
+            }
+            return current == null;
+        }
+
         private long rowsOf(UUID id, boolean selected) {
             long count = 0;
             while (row != null && row.id().equals(id) && row.selected() == selected) {
                 count++;
+                if (!currentLabels.contains(row.label())) {
+                    currentLabels.add(row.label());
+                }
                 nextRow();
             }
             return count;
@@ -146,7 +203,9 @@ public final class Reconciliation implements AutoCloseable {
             }
             Sightings all = new Sightings();
             while (sighting != null && sighting.id().equals(id)) {
-                all.add(sighting.position(), sighting.deadLetter(), sighting.later());
+                if (counts(sighting)) {
+                    all.add(sighting.position(), sighting.deadLetter(), sighting.later());
+                }
                 nextSighting();
             }
             return all;
@@ -155,7 +214,7 @@ public final class Reconciliation implements AutoCloseable {
         private long replaysOf(UUID id) {
             long count = 0;
             while (replay != null && replay.id().compareTo(id) <= 0) {
-                count += replay.id().equals(id) ? 1 : 0;
+                count += replay.id().equals(id) && counts(replay) ? 1 : 0;
                 nextReplay();
             }
             return count;

@@ -1,16 +1,16 @@
 package io.outboxcdc.operations.audit;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.kafka.TopicScanner.Range;
+import io.outboxcdc.admin.internal.read.AuditFindingsTable;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.checkpoint.LogLoss;
 import io.outboxcdc.operations.checkpoint.LogPositions;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.TopicLog;
 import io.outboxcdc.operations.verify.VerifyOptions;
-import io.outboxcdc.operations.verify.WindowComparison;
 import org.apache.kafka.common.KafkaException;
 
 import java.sql.Connection;
@@ -44,12 +44,14 @@ public final class Audit {
             "0");
 
     /** The end of the next window to compare. It is valid only while the stored checkpoints still equal {@code history}. */
-    private record Pending(List<Checkpoint> history, Mark mark, boolean afterLoss) {}
+    private record Pending(List<Checkpoint> history, Mark mark) {}
 
     private final DatabaseAddress database;
     private final String name;
     private final long smallTableBytes;
     private Optional<Pending> pending = Optional.empty();
+    /** The loss whose rows were last compared without a new checkpoint. */
+    private LogLoss compared = LogLoss.NONE;
 
     public Audit(DatabaseAddress database, String slot, long smallTableBytes) {
         this.database = database;
@@ -60,8 +62,10 @@ public final class Audit {
     /** Runs one round. A failure is recorded for {@code status} where possible, and then thrown. */
     public void round(Pipeline pipeline, Supplier<TopicLog> kafka) throws SQLException, InterruptedException {
         try (Connection connection = database.connect(SESSION)) {
+            AuditStore.configure(connection);
             AuditScope scope = AuditScope.read(connection, pipeline);
-            AuditStore store = new AuditStore(connection, scope.home(connection, name), name);
+            AuditStore store =
+                    new AuditStore(connection, AuditFindingsTable.of(connection, scope.home(connection, name), name));
             try (TopicLog log = kafka.get()) {
                 scope.requireAuditable(connection);
                 String awaited = advance(store, scope, log);
@@ -97,23 +101,26 @@ public final class Audit {
                 throw new OperationException(
                         "no topic of the connector is visible; check the monitor's brokers and ACLs");
             }
-            store.begin(LogPositions.NONE.advance(log.ranges(), Map.of()));
+            store.begin(LogPositions.NONE.advance(log.ranges(topics), Map.of()), scope.bytes(connection) > 0);
         } else {
-            Optional<Pending> due = due(connection, history);
-            Optional<String> obstacle = due.isEmpty() || due.get().afterLoss()
-                    ? Optional.empty()
-                    : due.get().mark().obstacle(connection, name);
+            Optional<Mark> due = due(connection, history);
+            Optional<String> obstacle =
+                    due.isEmpty() ? Optional.empty() : due.get().obstacle(connection, name);
+            Optional<Window> window = Optional.empty();
+            if (due.isPresent() && obstacle.isEmpty()) {
+                window = Optional.of(Window.of(history, due.get(), scope.bytes(connection) <= smallTableBytes));
+            }
             // A comparison also shows whether Kafka still has the verified records.
-            boolean compared =
-                    due.isPresent() && obstacle.isEmpty() && compare(store, scope, log, due.get(), routedSince);
-            if (!compared && fallBack(store, history, log, topics)) {
-                // Compare up to the former last checkpoint instead of taking a new mark. The slots have already
-                // confirmed those rows, and the loss may have stopped the connector.
-                pending = Optional.of(new Pending(
-                        history.stream().filter(store.history()::contains).toList(),
-                        Mark.of(connection, history.get(history.size() - 1)),
-                        true));
-                return "Kafka no longer has records that were verified; comparing again";
+            if (window.isEmpty() || !compare(store, scope, log, window.get(), LogLoss.NONE, routedSince)) {
+                LogLoss loss = LogLoss.find(connection, store.findings().home(), name, log, topics);
+                // The loss may have stopped the connector, so its rows cannot wait for the next window.
+                Window rows =
+                        window.orElse(new Window(history, Mark.of(connection, history.get(history.size() - 1)), false));
+                if (!loss.isEmpty()
+                        && (window.isPresent() || !loss.equals(compared))
+                        && compare(store, scope, log, rows, loss, routedSince)) {
+                    compared = loss;
+                }
             }
             if (obstacle.isPresent()) {
                 return obstacle.get();
@@ -128,59 +135,34 @@ public final class Audit {
      * slots must confirm. Empty if there is none,
      * or the checkpoints or the server have changed.
      */
-    private Optional<Pending> due(Connection connection, List<Checkpoint> history) throws SQLException {
+    private Optional<Mark> due(Connection connection, List<Checkpoint> history) throws SQLException {
         if (pending.isEmpty()
                 || !pending.get().history().equals(history)
                 || !pending.get().mark().isOf(connection)) {
             return Optional.empty();
         }
-        pending = Optional.of(new Pending(
-                history,
-                pending.get().mark().tryToClose(connection),
-                pending.get().afterLoss()));
-        return pending;
+        pending = Optional.of(new Pending(history, pending.get().mark().tryToClose(connection)));
+        return pending.map(Pending::mark);
     }
 
-    /** Returns whether a checkpoint was added. */
-    private boolean compare(AuditStore store, AuditScope scope, TopicLog log, Pending due, long routedSince)
+    /** Returns whether the result was stored. */
+    private boolean compare(
+            AuditStore store, AuditScope scope, TopicLog log, Window window, LogLoss loss, long routedSince)
             throws SQLException, InterruptedException {
-        EventTopics topics = EventTopics.of(scope.pipeline());
-        // While events are missing, scan the whole table unless all topics are read anyway. A repaired row can keep
-        // its old creation time, and without that row the round might not read its topic.
-        boolean sweep = due.afterLoss()
-                || scope.bytes(store.connection()) <= smallTableBytes
-                || (!WindowComparison.readsAllTopics(topics, scope.tables())
-                        && new AuditFindings(store, scope).hasMissing());
         VerifyOptions options = VerifyOptions.of(
                 database,
                 OutboxTables.of(Optional.of(scope.pipeline())),
                 Optional.empty(),
                 List.of(name),
                 new Properties(),
-                topics,
+                EventTopics.of(scope.pipeline()),
                 Duration.ZERO);
-        new WindowAudit(store, scope, options, log, Window.of(due.history(), due.mark(), sweep), routedSince).run();
-        return !store.history().equals(due.history());
+        return new WindowAudit(store, scope, options, log, window, loss, routedSince).run();
     }
 
     private void mark(AuditStore store) throws SQLException {
         List<Checkpoint> history = store.history();
         Mark mark = store.write(() -> Mark.take(store.connection()));
-        pending = Optional.of(new Pending(history, mark.tryToClose(store.connection()), false));
-    }
-
-    /**
-     * Deletes the checkpoints whose records Kafka has lost, and returns whether there were any. The first checkpoint covers no
-     * records, so it always stays.
-     */
-    private static boolean fallBack(AuditStore store, List<Checkpoint> history, TopicLog log, EventTopics topics)
-            throws SQLException, InterruptedException {
-        List<Range> ranges = log.ranges();
-        int valid = history.size() - 1;
-        while (valid > 0 && !store.ends(history.get(valid)).holdIn(log, ranges, topics)) {
-            valid--;
-        }
-        long xid = history.get(valid).xid();
-        return valid < history.size() - 1 && store.write(() -> store.deleteAfter(xid)) > 0;
+        pending = Optional.of(new Pending(history, mark.tryToClose(store.connection())));
     }
 }

@@ -3,81 +3,97 @@ package io.outboxcdc.operations.audit;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.deadletter.DeadLetterJournal;
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.jdbc.SqlErrors;
+import io.outboxcdc.admin.internal.read.AuditFindingsTable;
 import io.outboxcdc.admin.internal.read.HoldTables;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.delivery.Route;
+import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.topic.EventId;
+import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
-import io.outboxcdc.operations.verify.WindowComparison;
+import io.outboxcdc.operations.topic.RecordTable;
+import io.outboxcdc.operations.verify.FindingSink;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The missing, duplicated and held events. They are kept in the database, because a deleted topic can leave millions. */
+import static io.outboxcdc.admin.internal.read.AuditFindingsTable.OPEN;
+
+/** The missing, unverified, duplicated and held events. They are kept in the database, because a deleted topic can leave millions. */
 record AuditFindings(AuditStore store, AuditScope scope) {
-
-    private static final int BATCH = 5_000;
 
     /** Longer ids could exceed the size of an index entry. */
     private static final int MAX_ID_LENGTH = 500;
 
-    /** Adds findings. It never overwrites the state of a missing event, or of one whose loss was accepted. */
-    private static final String ADD = """
-            INSERT INTO %s AS event (pipeline, state, event_id) SELECT DISTINCT ?::text, ?::text, unnest(?::text[])
-            ON CONFLICT (pipeline, event_id) DO UPDATE SET state = excluded.state, found_at = now(), released_xid = NULL
-            WHERE event.state = 'held' OR event.state = 'duplicated' AND excluded.state <> 'duplicated'""";
-
-    boolean hasMissing() throws SQLException {
-        return Sql.isTrue(
-                store.connection(),
-                "EXISTS (SELECT FROM " + store.table("event") + " WHERE pipeline = ? AND state = 'missing')",
-                store.pipeline());
-    }
-
-    /** Clears the findings of events whose records have arrived. Deleting an event's row does not clear its finding. */
-    void clear(List<ConsumerRecord<byte[], byte[]>> arrived) throws SQLException {
-        List<String> ids = arrived.stream()
-                .flatMap(record -> HeaderText.of(record.headers(), HeaderText.ID).stream())
-                .filter(id -> id.indexOf(0) < 0)
-                .map(AuditFindings::stored)
-                .toList();
-        store.write(() -> deleteMissing(ids));
-    }
-
-    /** Stores findings. Call it within {@link AuditStore#write}. */
-    void add(WindowComparison comparison, boolean withDuplicates, boolean withHeld) {
-        Map<String, List<String>> byState = new HashMap<>();
-        comparison.report((finding, id, place) -> {
-            String state = switch (finding.kind()) {
-                case LOST -> "missing";
-                case DUPLICATED -> withDuplicates ? "duplicated" : "";
-                case ON_THE_WAY -> withHeld ? "held" : "";
-                default -> "";
-            };
-            if (!state.isEmpty()) {
-                List<String> ids = byState.computeIfAbsent(state, first -> new ArrayList<>());
-                ids.add(stored(id));
-                if (ids.size() >= BATCH) {
-                    flush(state, ids);
-                }
+    /** The routes of the missing and unverified events, whose arrival the audit watches for. */
+    List<Route> openRoutes(Routes routes) throws SQLException {
+        AuditFindingsTable findings = store.findings();
+        String untyped = OPEN + " AND aggregate_type IS NULL";
+        List<Route> open = new ArrayList<>();
+        for (MappedTable table : scope.tables()) {
+            String types = "SELECT DISTINCT aggregate_type" + findings.from(OPEN);
+            // The findings of 0.4.0 have no type.
+            if (findings.has(store.connection(), untyped)) {
+                types += " UNION " + table.types(table.idAmong(findings.ids(untyped)));
             }
-        });
-        byState.forEach(this::flush);
+            Sql.texts(store.connection(), types).forEach(type -> open.add(routes.of(table, type)));
+        }
+        return open;
     }
 
-    /** Removes old entries, and clears the missing events that are now held or discarded. Call it within {@link AuditStore#write}. */
+    /**
+     * Clears the findings of events whose records have arrived in their own topic, or as dead letters. Deleting an event's row does
+     * not clear its finding.
+     */
+    void clear(List<Route> open, EventTopics topics, Stream<ConsumerRecord<byte[], byte[]>> arrived)
+            throws SQLException {
+        if (open.isEmpty()) {
+            return;
+        }
+        Map<List<String>, List<String>> idsByTypes = arrived.filter(RecordTable::hasRowId)
+                .collect(Collectors.groupingBy(
+                        record -> open.stream()
+                                .filter(route -> topics.isDeadLetter(record) || route.accepts(record.topic()))
+                                .map(Route::type)
+                                .toList(),
+                        Collectors.mapping(
+                                record -> stored(HeaderText.of(record.headers(), HeaderText.ID)
+                                        .orElseThrow()),
+                                Collectors.toList())));
+        idsByTypes.remove(List.<String>of());
+        for (Map.Entry<List<String>, List<String>> group : idsByTypes.entrySet()) {
+            String matching = store.findings()
+                    .ids(OPEN + " AND event_id = ANY (?::text[]) AND (aggregate_type = ANY (?::text[])) IS NOT FALSE");
+            store.write(() -> Sql.execute(
+                    store.connection(),
+                    "DELETE FROM " + store.table("event") + " WHERE pipeline = ? AND event_id IN (" + matching + ")",
+                    store.pipeline(),
+                    group.getValue().toArray(String[]::new),
+                    group.getKey().toArray(String[]::new)));
+        }
+    }
+
+    /** Stores the findings that {@code comparison} passes to a sink. Call it within {@link AuditStore#write}. */
+    void add(Consumer<FindingSink> comparison, boolean withDuplicates) {
+        FindingWriter writer = new FindingWriter(store.connection(), store.findings(), withDuplicates);
+        comparison.accept(writer);
+        writer.flush();
+    }
+
+    /** Removes old entries, and clears the open findings of events that are now held or discarded. Call it within {@link AuditStore#write}. */
     void prune() throws SQLException {
         deleteWhere("state = 'duplicated' AND found_at < now() - interval '7 days'");
         deleteWhere("state = 'held' AND released_xid IS NOT NULL AND found_at < now() - interval '30 days'");
-        if (!hasMissing()) {
+        if (!store.findings().has(store.connection(), OPEN)) {
             return;
         }
         HoldTables holds = HoldTables.of(store.connection(), scope.ids()::contains, false);
@@ -85,14 +101,15 @@ record AuditFindings(AuditStore store, AuditScope scope) {
             Sql.execute(
                     store.connection(),
                     "UPDATE " + store.table("event")
-                            + " SET state = 'held' WHERE pipeline = ? AND state = 'missing' AND event_id IN (SELECT event_id FROM "
+                            + " SET state = 'held' WHERE pipeline = ? AND " + OPEN
+                            + " AND event_id IN (SELECT event_id FROM "
                             + holds.waiting(List.of(store.pipeline())) + " AS waiting WHERE reason IS NULL)",
                     store.pipeline());
         }
         for (MappedTable outbox : scope.tables()) {
             DeadLetterJournal journal = DeadLetterJournal.of(store.connection(), outbox.id());
             if (journal.exists()) {
-                deleteWhere("state = 'missing' AND event_id IN (SELECT event_id FROM "
+                deleteWhere(OPEN + " AND event_id IN (SELECT event_id FROM "
                         + journal.table().sql() + " AS letter WHERE state = 'discarded'"
                         + withoutNewRow(outbox, journal) + ")");
             }
@@ -131,29 +148,6 @@ record AuditFindings(AuditStore store, AuditScope scope) {
                                         + Sql.timestamp(since) + ")"));
     }
 
-    private void flush(String state, List<String> ids) {
-        try {
-            Sql.execute(
-                    store.connection(),
-                    ADD.formatted(store.table("event")),
-                    store.pipeline(),
-                    state,
-                    ids.toArray(String[]::new));
-            ids.clear();
-        } catch (SQLException e) {
-            throw new OperationException("cannot store the findings: " + SqlErrors.firstLine(e), e);
-        }
-    }
-
-    private long deleteMissing(List<String> ids) throws SQLException {
-        return Sql.execute(
-                store.connection(),
-                "DELETE FROM " + store.table("event")
-                        + " WHERE pipeline = ? AND state = 'missing' AND event_id = ANY (?::text[])",
-                store.pipeline(),
-                ids.toArray(String[]::new));
-    }
-
     private void deleteWhere(String condition) throws SQLException {
         Sql.execute(
                 store.connection(),
@@ -161,7 +155,7 @@ record AuditFindings(AuditStore store, AuditScope scope) {
                 store.pipeline());
     }
 
-    private static String stored(String id) {
+    static String stored(String id) {
         return EventId.parse(id)
                 .map(UUID::toString)
                 .orElseGet(() -> id.substring(0, Math.min(id.length(), MAX_ID_LENGTH)));

@@ -53,7 +53,7 @@ record Mark(long xid, Instant time, String server, Optional<String> closedAt) {
                 .get(0);
     }
 
-    /** The mark of a checkpoint, for comparing its rows again. */
+    /** The mark of a checkpoint, for a window without rows of its own. */
     static Mark of(Connection connection, Checkpoint checkpoint) throws SQLException {
         return new Mark(
                 checkpoint.xid(), checkpoint.time(), Sql.text(connection, "SELECT " + SERVER), Optional.empty());

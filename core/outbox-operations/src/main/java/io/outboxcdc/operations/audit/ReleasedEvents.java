@@ -6,12 +6,16 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.HoldTables;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.verify.WindowComparison.Rows;
 
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -26,38 +30,51 @@ record ReleasedEvents(AuditStore store, AuditScope scope, Window window) {
                 AND ?::text[] <@ ARRAY(SELECT attname::text FROM pg_attribute
                     WHERE attrelid = to_regclass(name) AND has_column_privilege(attrelid, attnum, 'SELECT'))""";
 
-    /** Assigns the events that no longer wait to this window, and returns their rows. Call it before Kafka is read. */
-    List<Rows> rows(long routedSince) throws SQLException {
-        String table = store.table("event");
-        String held = " WHERE pipeline = " + Sql.literal(store.pipeline()) + " AND state = 'held'";
-        if (!Sql.isTrue(store.connection(), "EXISTS (SELECT FROM " + table + held + ")")) {
-            return List.of();
+    /** Assigns the events that no longer wait to this window. Call it before Kafka is read. */
+    void assign() throws SQLException {
+        if (window.isEmpty() || !store.findings().has(store.connection(), "state = 'held'")) {
+            return;
         }
         HoldTables holds = HoldTables.of(store.connection(), scope.ids()::contains, true);
         String released = holds.isEmpty()
                 ? ""
                 : " AND NOT EXISTS (SELECT FROM " + holds.waiting(List.of(store.pipeline()))
                         + " AS waiting WHERE reason IS NULL AND waiting.event_id = event.event_id)";
-        long xid = window.start().xid();
         store.write(() -> Sql.execute(
                 store.connection(),
-                "UPDATE " + table + " AS event SET released_xid = ?, found_at = now()" + held
-                        + " AND released_xid IS NULL" + released,
-                xid));
-        String due = " FROM " + table + held + " AND released_xid >= " + xid;
-        if (!Sql.isTrue(store.connection(), "EXISTS (SELECT" + due + ")")) {
+                "UPDATE " + store.table("event") + " AS event SET released_xid = ?, found_at = now()"
+                        + " WHERE pipeline = ? AND state = 'held' AND released_xid IS NULL" + released,
+                window.start().xid(),
+                store.pipeline()));
+    }
+
+    /** The rows of the assigned events. Those that are still in the outbox itself must meet a condition. */
+    List<Rows> rows(MappedTable outbox, String condition, boolean rerouted) throws SQLException {
+        if (!store.findings().has(store.connection(), assigned())) {
             return List.of();
         }
-        String routed = Boolean.toString(xid >= routedSince);
-        List<Rows> rows = new ArrayList<>();
-        for (MappedTable outbox : scope.tables()) {
-            rows.add(new Rows(outbox, hasId(outbox, due) + " AND " + window.earlierRows(outbox), routed, true));
-            for (String name : detachedPartitions(outbox)) {
-                MappedTable partition = new MappedTable(outbox.id(), name, outbox.router(), outbox.columns());
-                rows.add(new Rows(partition, hasId(outbox, due), routed, true));
-            }
+        String isAssigned = outbox.idAmong(store.findings().ids(assigned()));
+        Map<Fact, String> facts = Map.of(Fact.REROUTED, Boolean.toString(rerouted));
+        // They were published in this window, however old they are.
+        Optional<Instant> time = Optional.of(window.start().time().plusMillis(1));
+        List<Rows> rows =
+                new ArrayList<>(List.of(new Rows(outbox, isAssigned + " AND " + condition, facts, "0", time)));
+        for (String name : detachedPartitions(outbox)) {
+            MappedTable partition = new MappedTable(outbox.id(), name, outbox.router(), outbox.columns());
+            rows.add(new Rows(partition, isAssigned, facts, "0", time));
         }
         return rows;
+    }
+
+    /** The SQL condition that a row's event is assigned to this window. */
+    String contains(MappedTable outbox) {
+        return store.findings().lists(outbox.idText(), assigned());
+    }
+
+    private String assigned() {
+        return window.isEmpty()
+                ? "false"
+                : "state = 'held' AND released_xid >= " + window.start().xid();
     }
 
     /** The detached partitions that this role can read. They matter because a hold can outlast the retention period. */
@@ -78,17 +95,5 @@ record ReleasedEvents(AuditStore store, AuditScope scope, Window window) {
                 DETACHED.formatted(partitions.sql()),
                 outbox.id().schema(),
                 columns);
-    }
-
-    /**
-     * The SQL condition that a row's id is an {@code event_id} of {@code entries}, a FROM clause. For UUIDs it uses the primary
-     * key's index.
-     */
-    private static String hasId(MappedTable outbox, String entries) {
-        return outbox.hasUuids()
-                ? outbox.sql(ColumnRole.ID)
-                        + " IN (SELECT CASE WHEN event_id ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN event_id::uuid END"
-                        + entries + ")"
-                : outbox.idText() + " IN (SELECT event_id" + entries + ")";
     }
 }

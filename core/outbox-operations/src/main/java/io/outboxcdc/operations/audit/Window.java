@@ -3,14 +3,15 @@ package io.outboxcdc.operations.audit;
 import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.checkpoint.Backdating;
 import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.verify.WindowComparison;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 
 /**
  * The rows of the transactions between the last checkpoint and a mark. No index covers transaction ids, so an ordinary window also
@@ -19,9 +20,6 @@ import java.util.stream.Collectors;
  * @param history the checkpoints, oldest first
  */
 record Window(List<Checkpoint> history, Mark end, boolean sweep) {
-
-    /** How far a row's time may precede its transaction id before the row counts as backdated. */
-    private static final Duration SLACK = Duration.ofMinutes(1);
 
     private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
@@ -56,44 +54,39 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
                 .reduce((earlier, later) -> later);
     }
 
-    WindowComparison.Rows rows(MappedTable table, long routedSince) {
+    /** Whether the window ends where it starts, as when only the rows of a loss are compared. */
+    boolean isEmpty() {
+        return end.xid() == start().xid();
+    }
+
+    /** The SQL condition for the window's rows. */
+    String rows(MappedTable table) {
         String xid = rowXid();
         String selected = xid + " >= " + start().xid();
         Optional<CatalogTable.Column> time = table.timeColumn();
-        if (time.isPresent()) {
-            CatalogTable.Column column = time.get();
-            String name = TableId.quote(column.name());
-            List<Checkpoint> unswept = history.subList(history.indexOf(lastComplete()), history.size());
-            selected += sweep
-                    ? " OR %1$s >= %2$s AND (%3$s >= (ARRAY[%4$s])[width_bucket(%1$s, ARRAY%5$s::bigint[])]) IS NOT TRUE"
-                            .formatted(
-                                    xid,
-                                    lastComplete().xid(),
-                                    name,
-                                    unswept.stream()
-                                            .map(each -> floor(each, column))
-                                            .collect(Collectors.joining(", ")),
-                                    unswept.stream().map(Checkpoint::xid).toList())
-                    : " AND " + name + " >= " + floor(start(), column);
+        if (time.isPresent() && sweep) {
+            NavigableMap<Long, Instant> unswept = new TreeMap<>();
+            history.subList(history.indexOf(lastComplete()), history.size())
+                    .forEach(each -> unswept.put(each.xid(), each.time()));
+            selected += " OR " + xid + " >= " + lastComplete().xid() + " AND "
+                    + Backdating.skipped(xid, table.time().orElseThrow(), unswept);
+        } else if (time.isPresent()) {
+            // The bound has the column's own type, so that its index and partition pruning apply.
+            selected += " AND " + TableId.quote(time.get().name()) + " >= ("
+                    + Sql.timestamp(start().time().minus(Backdating.SLACK))
+                    + (MappedTable.hasTimeZone(time.get()) ? ")" : " AT TIME ZONE 'UTC')");
         }
-        return new WindowComparison.Rows(
-                table, "(" + selected + ") AND " + xid + " < " + end.xid(), xid + " >= " + routedSince, false);
+        return isEmpty() ? "false" : "(" + selected + ") AND " + xid + " < " + end.xid();
     }
 
-    /** A condition for the rows that earlier windows have compared. */
-    String earlierRows(MappedTable table) {
-        return rowXid() + " < " + start().xid() + " AND (" + rows(table, 0).selected() + ") IS NOT TRUE";
+    /** The SQL condition that a row's transaction is before the window. */
+    String precedes() {
+        return rowXid() + " < " + start().xid();
     }
 
     /** SQL for the id of the transaction that wrote a row. */
-    String rowXid() {
+    private String rowXid() {
         // A row stores only the lower 32 bits of its transaction id.
         return "(" + end.xid() + "::bigint + age('" + (end.xid() & 0xFFFF_FFFFL) + "'::xid) - age(xmin))";
-    }
-
-    /** SQL for the window's earliest creation time. It has the column's own type, so that its index and partition pruning apply. */
-    private static String floor(Checkpoint start, CatalogTable.Column column) {
-        return "(" + Sql.timestamp(start.time().minus(SLACK))
-                + (MappedTable.hasTimeZone(column) ? ")" : " AT TIME ZONE 'UTC')");
     }
 }

@@ -9,6 +9,7 @@ import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.delivery.Search;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.Transactions;
 import io.outboxcdc.operations.topic.EventTopics;
@@ -35,7 +36,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The audit's complete checkpoints, for commands that start from one. They are stored with the rows, so a failover or restore takes
+ * The audit's checkpoints, for commands that start from one. They are stored with the rows, so a failover or restore takes
  * both back together. Kafka can go back on its own, so use only what {@link #validIn} returns.
  */
 public final class Checkpoints {
@@ -44,20 +45,32 @@ public final class Checkpoints {
      * A row of {@code outbox_audit_mark}.
      *
      * @param storedBy the transaction that stored it, which began after all compared rows had been delivered
+     * @param complete false if backdated rows since the last complete checkpoint were skipped
      * @param unproven the total of rows without a record, and of repairs
+     * @param unlisted the total of rows without a record that have no finding either
      */
-    record Stored(long xid, long storedBy, Instant storedAt, long unproven, String starts, String ends) {}
+    record Stored(
+            long xid,
+            Instant takenAt,
+            boolean complete,
+            long storedBy,
+            Instant storedAt,
+            long unproven,
+            long unlisted,
+            String starts,
+            String ends) {}
 
     public static final Checkpoints NONE = new Checkpoints(List.of());
 
-    /** Selects the complete checkpoints. Very old ones are omitted, because rows store only 32 bits of their transaction id. */
-    private static final String COMPLETE = """
+    /** Selects checkpoints. Very old ones are omitted, because rows store only 32 bits of their transaction id. */
+    private static final String SELECT = """
             WITH repair (xact) AS MATERIALIZED (%s)
-            SELECT before_xid, before_xid + age(before_xid::text::xid8::xid) - age(written_xid), stored_at,
-                unverified + missing + (SELECT count(*) FROM repair WHERE age(xact) > age(before_xid::text::xid8::xid)), starts, ends
+            SELECT before_xid, taken_at, complete, before_xid + age(before_xid::text::xid8::xid) - age(written_xid), stored_at,
+                unverified + missing + (SELECT count(*) FROM repair WHERE age(xact) > age(before_xid::text::xid8::xid)),
+                unverified - %s, starts, ends
             FROM %s AS mark JOIN %s AS state USING (pipeline)
-            WHERE pipeline = ? AND complete AND mark.xmin = written_xid
-                AND pg_snapshot_xmax(pg_current_snapshot())::text::bigint - before_xid BETWEEN 0 AND 1000000000 AND %s
+            WHERE pipeline = ? AND mark.xmin = written_xid
+                AND pg_snapshot_xmax(pg_current_snapshot())::text::bigint - before_xid BETWEEN 0 AND %s AND %s
             ORDER BY 1""";
 
     /**
@@ -88,23 +101,20 @@ public final class Checkpoints {
     public static Checkpoints read(Connection connection, List<MappedTable> tables, List<String> slots)
             throws SQLException {
         return slots.stream().map(slot -> Shard.of(slot).base()).distinct().count() == 1
-                ? read(connection, tables, slots.get(0), NO_REPAIRS, "verified > 0")
+                ? new Checkpoints(read(connection, tables, slots.get(0), NO_REPAIRS, "verified > 0"))
                 : NONE;
     }
 
     /** Reads the checkpoints by which a recovery may skip rows: only those taken of these same tables, with the current routing. */
     public static Checkpoints ofCurrentRouting(
             Connection connection, List<MappedTable> tables, String slot, Pipeline pipeline) throws SQLException {
-        return read(
-                connection,
-                tables,
-                slot,
-                repairs(connection, tables),
-                "routing = '" + routing(pipeline, tables) + "' AND before_xid >= routed_xid "
-                        + tables.stream()
-                                .map(table -> SAME_TABLE.formatted(
-                                        Sql.literal(table.id().sql())))
-                                .collect(Collectors.joining()));
+        String routing = "routing = '" + routing(pipeline, tables) + "' AND before_xid >= routed_xid";
+        return countable(read(connection, tables, slot, repairs(connection, tables), routing + sameTables(tables)));
+    }
+
+    /** Reads the checkpoints that vouch for rows of these tables. */
+    static Checkpoints ofAnyRouting(Connection connection, List<MappedTable> tables, String slot) throws SQLException {
+        return countable(read(connection, tables, slot, NO_REPAIRS, "true" + sameTables(tables)));
     }
 
     /** The digest with which the audit notices a change of routing. */
@@ -191,6 +201,11 @@ public final class Checkpoints {
                 + ". To ignore checkpoints, pass --full.";
     }
 
+    /** A search of whole topics, in which the records of rows that are newer than the last checkpoint follow its offsets. */
+    Search search() {
+        return new Search(range -> 0, last().takenAt(), LogPositions.parse(last().starts())::next);
+    }
+
     List<Stored> all() {
         return oldestFirst;
     }
@@ -219,8 +234,8 @@ public final class Checkpoints {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         LogPositions.parse(positions)
                 .topics()
-                .forEach((id, partitions) -> partitions.forEach((partition, entry) -> offsets.put(
-                        new TopicPartition(id.substring(0, id.indexOf('/')), partition), offset.applyAsLong(entry))));
+                .forEach((id, partitions) -> partitions.forEach((partition, entry) ->
+                        offsets.put(new TopicPartition(LogPositions.name(id), partition), offset.applyAsLong(entry))));
         return offsets;
     }
 
@@ -228,7 +243,7 @@ public final class Checkpoints {
      * A query for the transactions that reinserted rows. They do not count as verified, because the audit can mistake an earlier
      * record or dead letter for their delivery.
      */
-    private static String repairs(Connection connection, List<MappedTable> tables) throws SQLException {
+    static String repairs(Connection connection, List<MappedTable> tables) throws SQLException {
         StringJoiner query = new StringJoiner(" UNION ").add(NO_REPAIRS);
         for (MappedTable table : tables) {
             DeadLetterJournal journal = DeadLetterJournal.of(connection, table.id());
@@ -247,28 +262,55 @@ public final class Checkpoints {
         return oldestFirst.get(oldestFirst.size() - 1);
     }
 
-    private static Checkpoints read(
+    private static String sameTables(List<MappedTable> tables) {
+        return tables.stream()
+                .map(table -> " " + SAME_TABLE.formatted(Sql.literal(table.id().sql())))
+                .collect(Collectors.joining());
+    }
+
+    /**
+     * Omits the incomplete checkpoints that a complete one follows. The backdated rows that they skipped are counted only in that
+     * one, so their own totals do not describe their transactions.
+     */
+    private static Checkpoints countable(List<Stored> all) {
+        long swept = all.stream()
+                .filter(Stored::complete)
+                .mapToLong(Stored::xid)
+                .max()
+                .orElse(0);
+        return new Checkpoints(all.stream()
+                .filter(each -> each.complete() || each.xid() > swept)
+                .toList());
+    }
+
+    private static List<Stored> read(
             Connection connection, List<MappedTable> tables, String slot, String repairs, String condition)
             throws SQLException {
         Optional<TableId> home = AuditReading.home(
                 connection, tables.stream().map(MappedTable::id).toList(), slot);
         if (home.isEmpty()) {
-            return NONE;
+            return List.of();
         }
-        return new Checkpoints(Sql.list(
+        TableId marks = Sql.related(home.get(), "audit_mark");
+        return Sql.list(
                 connection,
-                COMPLETE.formatted(
+                SELECT.formatted(
                         repairs,
-                        Sql.related(home.get(), "audit_mark").sql(),
+                        Sql.exists(connection, marks, "listed") ? "listed" : "0",
+                        marks.sql(),
                         Sql.related(home.get(), "audit_state").sql(),
+                        Transactions.MAX_AGE,
                         condition),
                 row -> new Stored(
                         row.getLong(1),
-                        row.getLong(2),
-                        row.getObject(3, OffsetDateTime.class).toInstant(),
+                        row.getObject(2, OffsetDateTime.class).toInstant(),
+                        row.getBoolean(3),
                         row.getLong(4),
-                        row.getString(5),
-                        row.getString(6)),
-                Shard.of(slot).base()));
+                        row.getObject(5, OffsetDateTime.class).toInstant(),
+                        row.getLong(6),
+                        row.getLong(7),
+                        row.getString(8),
+                        row.getString(9)),
+                Shard.of(slot).base());
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.checkpoint;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
@@ -7,12 +8,14 @@ import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
 import io.outboxcdc.operations.topic.TopicLog;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +34,10 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** {@code last} is the offset of the last record that was read, or -1, and {@code digest} identifies that record. */
+    /**
+     * {@code last} is the offset of the last record that was read, or -1, and {@code digest} identifies that record. The digest is
+     * 0 once retention or a purge has removed it, after which the partition has nothing left to lose.
+     */
     public record Entry(long next, long last, long digest) {
         static final Entry UNREAD = new Entry(0, -1, 0);
 
@@ -39,6 +45,10 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
             long id = HeaderText.of(record.headers(), HeaderText.ID).orElse("").hashCode();
             return new Entry(record.offset() + 1, record.offset(), (id << Integer.SIZE) ^ record.timestamp());
         }
+    }
+
+    private interface Selection {
+        boolean test(String topicId, int partition, Entry entry);
     }
 
     public static LogPositions parse(String json) {
@@ -63,7 +73,9 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
         for (Range range : ranges) {
             Entry last = read.getOrDefault(range.partition(), entry(range));
             advanced.computeIfAbsent(range.topicId(), id -> new TreeMap<>())
-                    .put(range.partition().partition(), new Entry(range.end(), last.last(), last.digest()));
+                    .put(
+                            range.partition().partition(),
+                            new Entry(range.end(), last.last(), last.last() < range.start() ? 0 : last.digest()));
         }
         return new LogPositions(advanced);
     }
@@ -95,30 +107,19 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
     /** Whether Kafka still has what was read, apart from expiry, compaction and topics that the pipeline no longer uses. */
     public boolean holdIn(TopicLog log, List<Range> ranges, EventTopics current)
             throws SQLException, InterruptedException {
-        return holdIn(log, ranges, current, Set.of());
+        return lostIn(log, ranges, current, Set.of()).isEmpty();
     }
 
-    /** Whether Kafka still has what was read. It skips the partitions that are known to be {@code intact}. */
-    public boolean holdIn(TopicLog log, List<Range> ranges, EventTopics current, Set<TopicPartition> intact)
+    /** The positions whose records Kafka has lost. It skips the partitions that are known to be {@code intact}. */
+    public LogPositions lostIn(TopicLog log, List<Range> ranges, EventTopics current, Set<TopicPartition> intact)
             throws SQLException, InterruptedException {
-        Set<String> existing = ranges.stream().map(Range::topicId).collect(Collectors.toSet());
-        for (Map.Entry<String, Map<Integer, Entry>> topic : topics.entrySet()) {
-            if (!existing.contains(topic.getKey())
-                    && current.contains(
-                            topic.getKey().substring(0, topic.getKey().indexOf('/')))
-                    && topic.getValue().values().stream().anyMatch(entry -> entry.last() >= 0)) {
-                return false;
-            }
-        }
-        Map<TopicPartition, Long> expected = new HashMap<>();
         List<Range> probes = new ArrayList<>();
+        Set<TopicPartition> lost = new HashSet<>();
         for (Range range : ranges) {
             Entry entry = entry(range);
             if (entry.last() >= range.end()) {
-                return false;
-            }
-            if (entry.last() >= range.start() && !intact.contains(range.partition())) {
-                expected.put(range.partition(), entry.digest());
+                lost.add(range.partition());
+            } else if (entry.last() >= range.start() && !intact.contains(range.partition())) {
                 probes.add(new Range(range.topicId(), range.partition(), entry.last(), entry.last() + 1));
             }
         }
@@ -128,12 +129,78 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
                 batch -> batch.forEach(record -> found.put(
                         new TopicPartition(record.topic(), record.partition()),
                         Entry.after(record).digest())));
-        Set<String> removed = expected.keySet().stream()
-                .filter(partition -> !found.containsKey(partition))
-                .map(TopicPartition::topic)
+        List<Range> absent = new ArrayList<>();
+        for (Range probe : probes) {
+            Long digest = found.get(probe.partition());
+            if (digest == null) {
+                absent.add(probe);
+            } else if (digest != entry(probe).digest()) {
+                lost.add(probe.partition());
+            }
+        }
+        lost.addAll(unexplained(log, absent));
+        Set<String> existing = ranges.stream().map(Range::topicId).collect(Collectors.toSet());
+        return filter((id, partition, entry) -> existing.contains(id)
+                ? lost.contains(new TopicPartition(name(id), partition))
+                : current.contains(name(id)) && entry.digest() != 0);
+    }
+
+    @JsonIgnore
+    public boolean isEmpty() {
+        return topics.isEmpty();
+    }
+
+    public Set<String> names() {
+        return topics.keySet().stream().map(LogPositions::name).collect(Collectors.toSet());
+    }
+
+    /** The positions of the partitions that {@code others} has too. */
+    public LogPositions within(LogPositions others) {
+        return filter((id, partition, entry) -> others.has(id, partition));
+    }
+
+    /** These positions, where those of the {@code lost} partitions are taken from {@code earlier}, or dropped. */
+    public LogPositions rewind(LogPositions lost, LogPositions earlier) {
+        LogPositions rewound = filter((id, partition, entry) -> !lost.has(id, partition));
+        earlier.topics.forEach((id, partitions) ->
+                rewound.topics.computeIfAbsent(id, first -> new TreeMap<>()).putAll(partitions));
+        return rewound;
+    }
+
+    /** The name in a {@link Range#topicId()}. */
+    static String name(String topicId) {
+        return topicId.substring(0, topicId.indexOf('/'));
+    }
+
+    /** The partitions whose probed record is gone, although neither compaction nor a purge since the listing explains it. */
+    private static Set<TopicPartition> unexplained(TopicLog log, List<Range> absent) throws InterruptedException {
+        if (absent.isEmpty()) {
+            return Set.of();
+        }
+        Set<String> names =
+                absent.stream().map(probe -> probe.partition().topic()).collect(Collectors.toSet());
+        Map<String, Config> configs = log.configs(names);
+        Map<TopicPartition, Long> starts =
+                log.ranges(names).stream().collect(Collectors.toMap(Range::partition, Range::start));
+        return absent.stream()
+                .filter(probe -> starts.getOrDefault(probe.partition(), 0L) <= probe.start())
+                .map(Range::partition)
+                .filter(partition -> !TopicLog.mayCompact(configs.get(partition.topic())))
                 .collect(Collectors.toSet());
-        return expected.entrySet().containsAll(found.entrySet())
-                && log.configs(removed).values().stream().allMatch(TopicLog::mayCompact);
+    }
+
+    private boolean has(String topicId, int partition) {
+        return topics.getOrDefault(topicId, Map.of()).containsKey(partition);
+    }
+
+    private LogPositions filter(Selection selection) {
+        Map<String, Map<Integer, Entry>> kept = new TreeMap<>();
+        topics.forEach((id, partitions) -> partitions.forEach((partition, entry) -> {
+            if (selection.test(id, partition, entry)) {
+                kept.computeIfAbsent(id, first -> new TreeMap<>()).put(partition, entry);
+            }
+        }));
+        return new LogPositions(kept);
     }
 
     private Entry entry(Range range) {

@@ -14,27 +14,24 @@ import io.outboxcdc.operations.deploy.DeploymentRequest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Optional;
 
-/** Reports the events that the audit found missing. {@code deploy} does not check this, because a repair may need a deployment. */
+/** Reports the events that the audit did not find. {@code deploy} does not check this, because a repair may need a deployment. */
 final class AuditCheck {
 
     private AuditCheck() {}
 
-    static Optional<Finding> run(DeploymentRequest target) {
+    static List<Finding> run(DeploymentRequest target) {
         Pipeline pipeline = Pipeline.of(target.settings());
         if (target.database().isEmpty() || pipeline.slot().isEmpty()) {
-            return Optional.empty();
+            return List.of();
         }
         String slot = pipeline.slot().get();
         try (Connection connection = target.database().get().connect()) {
             List<TableId> tables = new CatalogReader(connection)
                     .outboxTables(pipeline).stream().map(CatalogTable::id).toList();
-            return Optional.of(AuditReading.read(connection, tables, slot))
-                    .filter(audit -> audit.missing().count() > 0)
-                    .map(audit -> AuditStage.missing(audit, Shard.of(slot), target.name()));
+            return AuditStage.findings(AuditReading.read(connection, tables, slot), Shard.of(slot), target.name());
         } catch (SQLException e) {
-            return Optional.of(new Finding(
+            return List.of(new Finding(
                     "NOT_CHECKED",
                     Finding.Level.INFO,
                     "slot " + slot,

@@ -97,7 +97,10 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
     private Diagnosis withAudit(DeploymentRequest target) {
         return findings.stream().anyMatch(finding -> finding.code().equals("DATABASE"))
                 ? this
-                : with(AuditCheck.run(target));
+                : new Diagnosis(
+                        pipeline,
+                        Stream.concat(AuditCheck.run(target).stream(), findings.stream())
+                                .toList());
     }
 
     private Diagnosis with(Optional<Finding> finding) {

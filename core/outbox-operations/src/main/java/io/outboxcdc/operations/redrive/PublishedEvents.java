@@ -4,8 +4,12 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.kafka.RecordText;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.admin.model.Router;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
+import io.outboxcdc.operations.delivery.DeliveryRule;
+import io.outboxcdc.operations.delivery.Fact;
+import io.outboxcdc.operations.delivery.Outcome;
+import io.outboxcdc.operations.delivery.Route;
+import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.topic.EventId;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
@@ -17,14 +21,11 @@ import org.apache.kafka.common.TopicPartition;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -34,12 +35,16 @@ record PublishedEvents(LetterSource source) {
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
     private static final int FILTER_BITS = 1 << 26;
 
-    /** Events that reached their topic in another way, such as a manual reinsert. Only a UUID identifies an event across topics. */
+    /**
+     * Events that reached their topic in another way, such as a manual reinsert. If the row is gone or is being corrected, that topic
+     * is unknown, and only a UUID identifies the event.
+     */
     static final String DELIVERED = """
             number IN (
-                SELECT number FROM plan JOIN sent ON sent.id = plan.event
-                WHERE sent.is_uuid OR sent.record_key = plan.record_key AND EXISTS (
-                    SELECT FROM route WHERE (target, aggregate_type) = (plan.target, plan.aggregate_type) AND topic IN ('', sent.topic)))""";
+                SELECT number FROM plan JOIN sent ON sent.id = plan.event LEFT JOIN route USING (target, aggregate_type) WHERE %s)""".formatted(DeliveryRule.is(
+            Outcome.DELIVERED, Map.of(Fact.RECORD, """
+                    CASE WHEN is_uuid AND (entry IS NULL OR aggregate_type <> original_type OR route.target IS NULL) THEN true
+                    ELSE route.target IS NOT NULL AND %s AND (is_uuid OR sent.record_key = plan.record_key) END""".formatted(Routes.accepts("sent.topic")))));
 
     static final String HAS_ROUTE =
             "EXISTS (SELECT FROM route WHERE (target, aggregate_type) = (plan.target, plan.aggregate_type))";
@@ -69,7 +74,7 @@ record PublishedEvents(LetterSource source) {
                     FROM sent LEFT JOIN history ON event = sent.id AND published LEFT JOIN neighbour USING (id)
                     WHERE NOT replayed OR neighbour.id IS NULL AND sent.id NOT IN (SELECT id FROM sent WHERE NOT replayed) GROUP BY 1, 2
                 ) AS last USING (record_key) LEFT JOIN neighbour AS own USING (from_relid, place)
-                WHERE route.topic IN ('', last.topic) AND (last.origin > plan.origin OR %s AND last.millis > plan.millis OR plan.millis <=
+                WHERE %s AND (last.origin > plan.origin OR %s AND last.millis > plan.millis OR plan.millis <=
                     CASE WHEN own.rank IS NULL OR repeated AND own.written IS NULL THEN last.millis ELSE millis_without_row END))""";
 
     /** The record's key in hexadecimal, because it can be binary. */
@@ -79,14 +84,20 @@ record PublishedEvents(LetterSource source) {
 
     /** Fills {@code route} with the topics of the planned events, and {@code sent} with the records that may share an id or key with one. */
     void load(Checkpoints start) throws SQLException {
-        Set<String> routes = loadRoutes();
+        Set<String> existing = source.kafka().topics();
+        List<Route> routes = new Routes(source.outbox(), source.topics(), existing, topic -> false)
+                .load(
+                        source.connection(),
+                        source.tables(),
+                        table -> "SELECT DISTINCT aggregate_type FROM plan WHERE target = "
+                                + source.tables().indexOf(table));
         BitSet filter = idsAndKeys();
         long since = Sql.number(source.connection(), "SELECT min(millis) FROM plan") - CLOCK_SKEW.toMillis();
         EventTopics names = source.topics();
-        List<String> topics = source.kafka().topics().stream()
+        List<String> topics = existing.stream()
                 .filter(topic -> names.contains(topic) && !names.deadLetters().contains(topic))
-                .filter(topic ->
-                        names.origin() != EventTopics.Origin.ANY || routes.contains(topic) || routes.contains(""))
+                .filter(topic -> names.origin() != EventTopics.Origin.ANY
+                        || routes.stream().anyMatch(route -> route.expects(topic)))
                 .toList();
         boolean timed = hasCaptureTimes();
         Map<TopicPartition, Long> offsets = start.isEmpty() ? Map.of() : start.starts();
@@ -118,11 +129,11 @@ record PublishedEvents(LetterSource source) {
                     record -> filter.get(bit(id(record))) || filter.get(bit(key(record))),
                     read -> source.progress().say(read + " published events checked in " + range.partition()));
         }
-        source.execute("ANALYZE sent, route");
+        source.execute("ANALYZE sent");
     }
 
     String laterRecords() {
-        return LATER_RECORDS.formatted(hasCaptureTimes());
+        return LATER_RECORDS.formatted(Routes.accepts("last.topic"), hasCaptureTimes());
     }
 
     private static String id(ConsumerRecord<?, ?> record) {
@@ -136,37 +147,6 @@ record PublishedEvents(LetterSource source) {
     private boolean hasCaptureTimes() {
         return source.tables().stream()
                 .allMatch(table -> table.find(ColumnRole.TIMESTAMP).isEmpty());
-    }
-
-    private Set<String> loadRoutes() throws SQLException {
-        Set<String> all = new HashSet<>();
-        List<List<Object>> rows = new ArrayList<>();
-        for (int target = 0; target < source.tables().size(); target++) {
-            for (String type : Sql.texts(
-                    source.connection(), "SELECT DISTINCT aggregate_type FROM plan WHERE target = " + target)) {
-                for (String topic : topicsOf(source.tables().get(target).router(), type)) {
-                    all.add(topic);
-                    rows.add(List.of(target, type, topic));
-                }
-            }
-        }
-        source.execute("CREATE TEMPORARY TABLE route (target int, aggregate_type text, topic text)");
-        source.insert("INSERT INTO route VALUES (?, ?, ?)", rows);
-        return all;
-    }
-
-    /**
-     * The topics of an aggregate type; none if the router rejects it. An empty name stands for any topic, where the routing is
-     * unknown.
-     */
-    private List<String> topicsOf(Router router, String type) {
-        if (Stream.of("route.topic.regex", "route.topic.replacement").anyMatch(router.options()::isReference)) {
-            return List.of("");
-        }
-        return router.topicOf(type).filter(topic -> !type.isBlank() && topic.matches("[\\w.-]{1,249}")).stream()
-                .flatMap(topic -> EventTopics.renamed(source.outbox().pipeline(), topic).stream())
-                .map(topic -> source.topics().contains(topic) && !topic.contains("*") ? topic : "")
-                .toList();
     }
 
     /** A fixed-size filter of the planned events' ids and keys. A false match only costs a row in {@code sent}. */

@@ -8,6 +8,8 @@ import io.outboxcdc.admin.internal.read.HoldTables;
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.delivery.Route;
+import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.topic.EventTopics;
@@ -25,13 +27,12 @@ import org.jspecify.annotations.Nullable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -60,7 +61,7 @@ public final class Arrivals implements AutoCloseable {
     private final OutboxTables outbox;
     private final EventTopics topics;
     private final Consumer<String> progress;
-    private final Set<String> routes = new TreeSet<>();
+    private final List<Route> routes = new ArrayList<>();
     private final Map<TopicPartition, Long> next = new HashMap<>();
     private Optional<Properties> client;
     private @Nullable TopicScanner scanner;
@@ -81,13 +82,9 @@ public final class Arrivals implements AutoCloseable {
     /** Watches the topics of the aggregate types that a query returns. Returns the compacted ones, if that is known. */
     public Optional<List<String>> watch(String types) throws SQLException, InterruptedException {
         connection.setAutoCommit(true);
-        for (MappedTable table : outbox.selected(connection)) {
-            for (String type : Sql.texts(connection, types)) {
-                table.router()
-                        .topicOf(type)
-                        .ifPresent(topic -> routes.addAll(EventTopics.renamed(outbox.pipeline(), topic)));
-            }
-        }
+        routes.addAll(read(kafka -> new Routes(outbox, topics, kafka.topics(), topic -> false)
+                        .load(connection, outbox.selected(connection), table -> types))
+                .orElse(List.of()));
         Optional<List<String>> names = read(kafka ->
                 kafka.topics().stream().filter(this::isEventTopic).sorted().toList());
         if (names.isEmpty() || scanner == null) {
@@ -189,12 +186,13 @@ public final class Arrivals implements AutoCloseable {
                 .toList();
     }
 
-    /** Whether reinserted events can arrive in this topic. If their exact topics are unknown, {@code --topics} decides. */
+    /** Whether reinserted events can arrive in this topic. If their expected topics are not searched, {@code --topics} decides. */
     private boolean isEventTopic(String topic) {
-        if (routes.stream().anyMatch(topics::contains) && routes.stream().noneMatch(route -> route.contains("*"))) {
-            return routes.contains(topic);
-        }
-        return topics.contains(topic) && !topics.deadLetters().contains(topic);
+        boolean known =
+                routes.stream().flatMap(route -> route.topics().stream()).anyMatch(topics::contains);
+        return topics.contains(topic)
+                && !topics.deadLetters().contains(topic)
+                && (!known || routes.stream().anyMatch(route -> route.expects(topic)));
     }
 
     private interface Read<T> {

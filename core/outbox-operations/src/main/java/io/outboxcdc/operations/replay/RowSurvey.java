@@ -70,7 +70,8 @@ public final class RowSurvey {
                 CREATE,
                 source -> source.detached()
                         ? "true"
-                        : verified.lacks("event.xmin") + " OR " + ReplayCount.isPresent(source.outbox()));
+                        : verified.lacks("event.xmin", source.outbox().time().orElse("NULL::timestamptz")) + " OR "
+                                + ReplayCount.isPresent(source.outbox()));
         addSharedIds(outbox -> "true");
     }
 

@@ -1,8 +1,10 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
+import io.outboxcdc.operations.delivery.DeliveryRule;
+import io.outboxcdc.operations.delivery.Fact;
+import io.outboxcdc.operations.delivery.Outcome;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowSurvey;
 import io.outboxcdc.operations.table.MappedTable;
@@ -10,6 +12,7 @@ import io.outboxcdc.operations.table.MappedTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The ids of the rows that a recovery must look at, in the temporary table {@code affected}. Kafka has all other surveyed events, and
@@ -30,7 +33,7 @@ final class AffectedRows {
             LEFT JOIN (SELECT id, count(*) FILTER (WHERE replays = 0 OR NOT delivered) AS records, max(replays) FILTER (WHERE delivered) AS replays,
                     max(letter_xact) FILTER (WHERE NOT delivered) AS letter_xact
                 FROM %s GROUP BY id) AS seen USING (id),
-            LATERAL (SELECT copies > 1 OR (seen.replays >= event.replays OR letter_xact = xact) IS NOT TRUE AS absent) AS verdict
+            LATERAL (SELECT copies > 1 OR NOT %s AS absent) AS verdict
             WHERE absent OR recent AND (records > 1 OR letter_xact IS NOT NULL);
             ANALYZE affected""";
 
@@ -67,7 +70,10 @@ final class AffectedRows {
      */
     Checkpoints find(Checkpoints used) throws SQLException {
         String recent = used.isEmpty() ? "true" : used.precede("xact");
-        Sql.execute(connection, CREATE.formatted(recent, RowSurvey.TABLE, PublishedIdTable.TABLE));
+        String delivered = DeliveryRule.is(
+                Outcome.DELIVERED,
+                Map.of(Fact.RECORD, "seen.replays >= event.replays", Fact.DEAD_LETTER, "letter_xact = xact"));
+        Sql.execute(connection, CREATE.formatted(recent, RowSurvey.TABLE, PublishedIdTable.TABLE, delivered));
         // Treat all rows as affected if ids cannot identify them, because they are NULL or may overlap between tables.
         all = tables.stream().filter(table -> !table.hasUuids()).count() > 1
                 || Sql.isTrue(connection, "EXISTS (SELECT FROM affected WHERE id IS NULL)");
@@ -82,7 +88,8 @@ final class AffectedRows {
         Sql.execute(connection, NEWEST_DELIVERED.formatted(RowSurvey.TABLE, recent));
         Checkpoints earlier = used.beforeRows(
                         connection,
-                        "SELECT row_xact, written - interval '" + clockMargin() + "' FROM " + absent.table())
+                        "SELECT row_xact, written - interval '" + MappedTable.clockMargin(tables) + "' FROM "
+                                + absent.table())
                 .orElse(used);
         connection.setAutoCommit(true);
         return earlier;
@@ -99,15 +106,5 @@ final class AffectedRows {
     /** The condition that a queued row is not listed. */
     String omit(ReplayQueue queue) {
         return "NOT EXISTS (SELECT FROM affected WHERE id = " + queue.table() + ".id)";
-    }
-
-    /** How far a creation time may be ahead of the server's clock. */
-    private String clockMargin() {
-        List<CatalogTable.Column> times =
-                tables.stream().flatMap(table -> table.timeColumn().stream()).toList();
-        if (!times.stream().allMatch(MappedTable::hasTimeZone)) {
-            return "15 hours";
-        }
-        return times.stream().allMatch(CatalogTable.Column::hasDefault) ? "0" : "10 minutes";
     }
 }

@@ -2,24 +2,31 @@ package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.operations.checkpoint.AuditEvidence;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.checkpoint.VerifiedHistory;
+import io.outboxcdc.operations.delivery.Fact;
+import io.outboxcdc.operations.delivery.Route;
+import io.outboxcdc.operations.delivery.Routes;
+import io.outboxcdc.operations.delivery.TopicCleanup;
+import io.outboxcdc.operations.delivery.TopicCleanup.Compaction;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowSurvey;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.verify.Focus;
-import io.outboxcdc.operations.verify.TopicCleanup;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds the rows that an incident affects, so that the other steps of a recovery reach them by id. It scans the outbox twice: for the
@@ -28,12 +35,16 @@ import java.util.Set;
 public final class Incident {
 
     private final Connection connection;
+    private final String slot;
     private final OutboxTables outbox;
     private final RecoveryKafka kafka;
     private final Optional<Instant> since;
     private final RowSurvey survey;
     private final AffectedRows affected;
     private VerifiedHistory verified = VerifiedHistory.NONE;
+    private AuditEvidence evidence = AuditEvidence.none();
+    private boolean trustsCheckpoints;
+    private List<Route> routes = List.of();
     private EventTopics searched;
 
     private boolean scanned;
@@ -49,6 +60,7 @@ public final class Incident {
             throws SQLException {
         List<MappedTable> tables = outbox.selected(connection);
         this.connection = connection;
+        this.slot = slot;
         this.outbox = outbox;
         this.kafka = kafka;
         this.since = since;
@@ -68,11 +80,11 @@ public final class Incident {
      * the later record of another producer, by which a checkpoint is validated, survives.
      */
     public void useCheckpoints(String slot) throws SQLException, InterruptedException {
+        trustsCheckpoints =
+                !SlotRegistry.of(connection, slot, outbox.routed(connection)).lostByKafka();
         Checkpoints all =
                 Checkpoints.ofCurrentRouting(connection, outbox.selected(connection), slot, outbox.pipeline());
-        if (!all.isEmpty()
-                && same(kafka.topics(), EventTopics.of(outbox.pipeline()))
-                && !SlotRegistry.of(connection, slot, outbox.routed(connection)).lostByKafka()) {
+        if (trustsCheckpoints && !all.isEmpty() && same(kafka.topics(), EventTopics.of(outbox.pipeline()))) {
             verified = validate(all);
         }
     }
@@ -85,10 +97,16 @@ public final class Incident {
     /** Reads Kafka, and the outbox unless that has been done. Returns the event topics that were read. */
     List<String> compare() throws SQLException, InterruptedException {
         List<String> topicsRead;
+        evidence = kafka.read(
+                kafka.topics(), log -> AuditEvidence.read(connection, outbox, List.of(slot), log, trustsCheckpoints));
         do {
             if (!scanned) {
                 kafka.progress().say("reading the outbox");
                 survey.scan(verified);
+                if (!checkpoints().isEmpty() && evidence.listedIds().isPresent()) {
+                    // Kafka may have lost their records after a checkpoint had covered them.
+                    survey.add(evidence.listedIds().get());
+                }
                 scanned = true;
             }
             searched = topicsOfRows();
@@ -122,12 +140,36 @@ public final class Incident {
      */
     void accountForVerified(ReplayQueue queue) throws SQLException {
         PublishedIdTable.addDelivered(
-                connection, queue, "NOT " + verified.lacks("row_xact") + " AND " + affected.omit(queue));
+                connection, queue, "NOT " + verified.lacks("row_xact", "written") + " AND " + affected.omit(queue));
     }
 
-    Map<String, TopicCleanup> cleanupByType() throws SQLException, InterruptedException {
-        Map<String, Set<String>> routes = outbox.topicsByType(connection, survey::types);
-        return kafka.read(searched, log -> TopicCleanup.read(log, searched, routes));
+    boolean trustsCheckpoints() {
+        return trustsCheckpoints;
+    }
+
+    /** What explains the absence of surveyed rows. The other arguments are those of {@link RemovedRecords}. */
+    public RemovedRecords removedRecords(Optional<Instant> offsetTime, boolean contiguous, boolean skipUncertain)
+            throws SQLException, InterruptedException {
+        Map<String, TopicCleanup> byTopic = kafka.read(
+                searched,
+                log -> TopicCleanup.read(
+                        log,
+                        log.topics().stream()
+                                .filter(topic -> searched.contains(topic)
+                                        && !searched.deadLetters().contains(topic))
+                                .collect(Collectors.toSet()),
+                        evidence.search(),
+                        outbox.selected(connection)));
+        TopicCleanup unreadable =
+                new TopicCleanup(Compaction.UNKNOWN, Optional.of(Instant.now().plus(Duration.ofHours(1))));
+        Map<String, TopicCleanup> byType = new HashMap<>();
+        for (Route route : routes) {
+            TopicCleanup cleanup = route.facts().containsKey(Fact.NOT_SEARCHED)
+                    ? unreadable
+                    : TopicCleanup.of(byTopic, route::expects);
+            byType.merge(route.type(), cleanup, TopicCleanup::or);
+        }
+        return new RemovedRecords(byType, evidence.about(RemovedRecords.ROW), offsetTime, contiguous, skipUncertain);
     }
 
     /** Whether verifying only the affected rows is less work than verifying all. */
@@ -156,6 +198,11 @@ public final class Incident {
      */
     private boolean findAffectedRows() throws SQLException, InterruptedException {
         kafka.progress().say("comparing");
+        routes = kafka.read(
+                searched,
+                log -> new Routes(outbox, kafka.topics(), log.topics(), log::isHidden)
+                        .load(connection, outbox.selected(connection), survey::types));
+        PublishedIdTable.removeCopies(connection);
         VerifiedHistory usable = validate(affected.find(checkpoints()));
         scanned = !usable.isShorterThan(verified);
         verified = usable;
@@ -171,7 +218,7 @@ public final class Incident {
     private List<VerifiedHistory.Stretch> stretchesWithRows() throws SQLException {
         List<VerifiedHistory.Stretch> stretches = new ArrayList<>();
         for (VerifiedHistory.Stretch stretch : verified.stretches()) {
-            if (stretch.until().isEmpty() || hasRows(stretch.contains().apply("xact"))) {
+            if (stretch.until().isEmpty() || hasRows(stretch.contains().apply("xact", "written"))) {
                 stretches.add(stretch);
             }
         }

@@ -5,8 +5,10 @@ import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.VerifiedHistory;
+import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
+import io.outboxcdc.operations.replay.RowSurvey;
 import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.EventTopics;
@@ -21,6 +23,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +41,8 @@ final class PublishedIdTable {
 
     /** A query for the ids of the dead letters, including those before a checkpoint. */
     static final String LETTER_IDS = "SELECT id FROM " + TABLE + " WHERE in_kafka AND NOT delivered";
+
+    private static final int FILTER_BITS = 1 << 24;
 
     /** The tolerated difference between the clocks of databases, workers and brokers. */
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
@@ -85,14 +90,26 @@ final class PublishedIdTable {
         List<Range> ranges =
                 since.isPresent() ? log.since(log.ranges(), since.get().minus(CLOCK_SKEW)) : log.ranges();
         Map<TopicPartition, Long> read = new HashMap<>();
+        Map<TopicPartition, Long> newest = stretches.get(stretches.size() - 1).from();
+        BitSet surveyed = stretches.size() > 1 ? surveyedIds(connection) : new BitSet();
         for (VerifiedHistory.Stretch stretch : stretches) {
             // Read the dead-letter topics in full, because the rows that retention keeps for them can be of any age.
             List<Range> parts = ranges.stream()
                     .map(range -> hasLetters(topics, range) ? range : stretch.of(range))
                     .map(range -> range.from(read.getOrDefault(range.partition(), 0L)))
                     .toList();
+            // An earlier stretch can span an hour of verified events for the sake of one backdated row.
+            Predicate<ConsumerRecord<?, ?>> wanted = record -> topics.isDeadLetter(record)
+                    || record.offset()
+                            >= newest.getOrDefault(new TopicPartition(record.topic(), record.partition()), 0L)
+                    || surveyed.get(
+                            bit(HeaderText.of(record.headers(), HeaderText.ID).orElse("")));
             table(connection, topics::isDeadLetter)
-                    .load(log, parts, RecordTable::hasRowId, count -> progress.say(count + " records read"));
+                    .load(
+                            log,
+                            parts,
+                            wanted.and(RecordTable::hasRowId),
+                            count -> progress.say(count + " records read"));
             parts.forEach(part -> read.merge(part.partition(), part.end(), Math::max));
         }
         return ranges.stream()
@@ -101,6 +118,16 @@ final class PublishedIdTable {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** Removes the records that are not in the destination of their surveyed row. The table of {@link Routes#load} must exist. */
+    static void removeCopies(Connection connection) throws SQLException {
+        Sql.execute(
+                connection,
+                "DELETE FROM " + TABLE + " AS seen USING " + RowSurvey.TABLE
+                        + " AS event JOIN route USING (target, aggregate_type)"
+                        + " WHERE event.id = seen.id AND delivered AND in_kafka AND NOT "
+                        + Routes.accepts("seen.topic"));
     }
 
     /** Creates an empty table if none was loaded, for a replay without access to Kafka. */
@@ -117,7 +144,24 @@ final class PublishedIdTable {
                         Field.of("delivered", "boolean", record -> !isLetter.test(record)),
                         Field.of("in_kafka", "boolean", record -> true),
                         Field.of("replays", "int", ReplayCount::of),
-                        Field.header("letter_xact", "outbox.source.tx")));
+                        Field.header("letter_xact", "outbox.source.tx"),
+                        Field.of("topic", "text", ConsumerRecord::topic)));
+    }
+
+    private static BitSet surveyedIds(Connection connection) throws SQLException {
+        BitSet ids = new BitSet();
+        // The driver streams rows only inside a transaction.
+        connection.setAutoCommit(false);
+        Sql.forEach(
+                connection,
+                "SELECT id FROM " + RowSurvey.TABLE + " WHERE id IS NOT NULL",
+                row -> ids.set(bit(row.getString(1))));
+        connection.setAutoCommit(true);
+        return ids;
+    }
+
+    private static int bit(String id) {
+        return Math.floorMod(id.hashCode(), FILTER_BITS);
     }
 
     private static boolean hasLetters(EventTopics topics, Range range) {

@@ -87,7 +87,8 @@ public record RecoveryPlan(
         long uncertain = rehearsal.map(each -> each.removed().uncertain()).orElse(0L);
         if (uncertain > 0 && options.removed().isEmpty()) {
             refusals.add(
-                    uncertain + " rows may have been delivered, and then compacted, expired or hidden by ACLs."
+                    uncertain
+                            + " rows may have been delivered, and then compacted, expired, rerouted or hidden by ACLs."
                             + " Pass --removed-records=replay to risk duplicates, or --removed-records=skip to risk their loss.");
         }
         return refusals;

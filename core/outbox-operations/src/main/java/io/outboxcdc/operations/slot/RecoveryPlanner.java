@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.read.AuditReading;
+import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.client.ledger.Finding.Kind;
@@ -86,7 +87,8 @@ public final class RecoveryPlanner {
     }
 
     private VerifyResult verify(FindingSink findings, boolean onlyRest) throws SQLException, InterruptedException {
-        Verification verification = new Verification(target.scope(), progress, findings, true);
+        Verification verification =
+                new Verification(target.scope(), progress, findings, !incident().trustsCheckpoints());
         // With --since, the plan has not compared the earlier rows.
         Optional<Focus> rest = onlyRest && !options.full() && options.since().isEmpty()
                 ? incident().rest()
@@ -121,9 +123,10 @@ public final class RecoveryPlanner {
                 stoppedByRecovery && reader.state().equals("STOPPED") ? ConnectorStatus.INTERRUPTED : status.state();
         RecoveryFacts facts = RecoveryFacts.of(target.scope().tables().pipeline(), found, state, status.failure());
         List<String> blockers = new ArrayList<>(SlotPreconditions.beforeRecovery(target.slot(), found));
-        boolean looksHealthy =
-                blockers.isEmpty() && RecoveryPlan.of(facts, options).action() == RecoveryPlan.Action.NONE;
-        if (mustReplay || (looksHealthy && !options.unattended() && (auditFoundLoss() || kafkaLacksEvents()))) {
+        RecoveryPlan.Action action = RecoveryPlan.of(facts, options).action();
+        boolean mayHideLoss = blockers.isEmpty() && !action.replays() && !options.unattended();
+        if (mustReplay
+                || (mayHideLoss && (auditFoundLoss() || (action == RecoveryPlan.Action.NONE && kafkaLacksEvents())))) {
             facts = facts.withReplayPending();
         }
         if (blockers.isEmpty() && isUndecodable(found, facts)) {
@@ -168,26 +171,26 @@ public final class RecoveryPlanner {
                     && facts.deliveryWasContiguous(
                             target.connector().stopsAtGaps(),
                             target.database(connection).mayHavePassedGap());
-            replay.skip(new RemovedRecords(
-                    incident().cleanupByType(),
-                    offsetTime,
-                    contiguous,
-                    options.removed().isPresent()));
+            replay.skip(incident()
+                    .removedRecords(offsetTime, contiguous, options.removed().isPresent()));
         }
         return new Planned(
                 found, facts, plan.withRehearsal(replay.rehearse(options.start())), topics, Optional.of(replay));
     }
 
     /**
-     * Whether the audit has found missing events, which a later comparison might attribute to expiry. False for a shard, because
-     * the audit does not record which shard lost them.
+     * Whether the audit has found missing events, or unverified ones that the operator wants replayed. A shard ignores the missing
+     * ones, because the audit does not record which shard lost them, and its own comparison tells.
      */
     private boolean auditFoundLoss() throws SQLException {
-        return !Shard.of(target.slot()).isPartial()
-                && AuditReading.read(connection, target.scope().tables().routed(connection), target.slot())
-                                .missing()
-                                .count()
-                        > 0;
+        AuditFacts audit = audit();
+        boolean replaysRemoved = options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY));
+        return (!Shard.of(target.slot()).isPartial() && audit.missing().count() > 0)
+                || (replaysRemoved && audit.unverified().count() > 0);
+    }
+
+    public AuditFacts audit() throws SQLException {
+        return AuditReading.read(connection, target.scope().tables().routed(connection), target.slot());
     }
 
     private boolean kafkaLacksEvents() throws SQLException, InterruptedException {

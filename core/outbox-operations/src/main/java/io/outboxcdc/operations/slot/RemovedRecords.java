@@ -1,26 +1,40 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.operations.checkpoint.AuditEvidence;
+import io.outboxcdc.operations.delivery.DeliveryRule;
+import io.outboxcdc.operations.delivery.Fact;
+import io.outboxcdc.operations.delivery.Outcome;
+import io.outboxcdc.operations.delivery.TopicCleanup;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
-import io.outboxcdc.operations.verify.TopicCleanup;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Distinguishes rows that never reached Kafka from rows whose records were compacted, have expired, or are hidden by ACLs.
+ * Applies the delivery rule to the queued rows that Kafka lacks. It adds what only a recovery knows: how far the connector had come.
+ * It omits the doubts about filters and dead letters, because replaying such a row duplicates no event.
  *
  * @param cleanup by aggregate type
+ * @param audit the conditions of {@link AuditEvidence} for a {@link #ROW}
  * @param offsetTime the commit time in the connector's offset
  * @param contiguous whether the connector stopped at the gap, so that a delivered event vouches for those committed before it
  * @param skipUncertain whether to also skip the rows that may be either
  */
 public record RemovedRecords(
-        Map<String, TopicCleanup> cleanup, Optional<Instant> offsetTime, boolean contiguous, boolean skipUncertain) {
+        Map<String, TopicCleanup> cleanup,
+        Map<Fact, String> audit,
+        Optional<Instant> offsetTime,
+        boolean contiguous,
+        boolean skipUncertain) {
+
     /**
      * Rows that are absent from Kafka.
      *
@@ -31,8 +45,11 @@ public record RemovedRecords(
         static final Counts NONE = new Counts(0, 0);
     }
 
+    static final AuditEvidence.Row ROW =
+            new AuditEvidence.Row("evidence.id", "evidence.aggregate_type", "row_xact", "written");
+
     /**
-     * Decides which absent rows were provably delivered. Only commit timestamps prove an order. The offset's time counts only as
+     * Gathers the facts. Only commit timestamps prove an order. The offset's time counts only as
      * far as Kafka has events, because a heartbeat can carry the worker's clock, and with a margin for the clocks of two servers.
      */
     private static final String CLASSIFY = """
@@ -48,14 +65,13 @@ public record RemovedRecords(
                         OR commit_time + interval '10 seconds' < %2$s
                             AND commit_time < (SELECT max(commit_time) FROM event WHERE witness) AS passed
                 FROM event WINDOW later AS (PARTITION BY aggregate_type, aggregate_id ORDER BY %1$s))
-            SELECT at, (%3$s AND passed AND (compacted OR expired)) IS TRUE AS delivered,
-                (superseded AND (compacted IS NOT FALSE OR expired) OR expired AND (coalesce(commit_time, committed) > %2$s) IS NOT TRUE) IS TRUE AS possible
-            FROM evidence JOIN cleanup USING (aggregate_type), LATERAL (SELECT least(written, committed) <= expired_until AS expired) AS age
+            SELECT at, %3$s AS outcome
+            FROM evidence LEFT JOIN cleanup USING (aggregate_type), LATERAL (SELECT least(written, committed) <= expired_until AS expired) AS age
             WHERE NOT known""";
 
     /** Removes the skipped rows from the queue. */
     Counts skip(Connection connection, ReplayQueue queue) throws SQLException {
-        if (cleanup.values().stream().allMatch(TopicCleanup.NONE::equals)) {
+        if (audit.isEmpty() && cleanup.values().stream().allMatch(TopicCleanup.NONE::equals)) {
             return Counts.NONE;
         }
         Sql.execute(
@@ -70,17 +86,37 @@ public record RemovedRecords(
             Sql.execute(
                     connection,
                     "INSERT INTO cleanup VALUES (?, %s, %s)"
-                            .formatted(compacted, time(type.getValue().unreadableUntil())),
+                            .formatted(compacted, time(type.getValue().removedUntil())),
                     type.getKey());
         }
         String newestFirst = RowOrder.COLUMNS.replace(",", " DESC,") + " DESC";
+        Map<Fact, String> facts = new HashMap<>(audit);
+        facts.put(Fact.PASSED, contiguous + " AND passed AND (compacted OR expired)");
+        facts.put(Fact.COMPACTED, "superseded AND compacted IS NOT FALSE AND cleanup.aggregate_type IS NOT NULL");
+        // Kafka cannot have removed what the connector had not reached.
+        facts.put(
+                Fact.REMOVED,
+                "expired AND (superseded OR (coalesce(commit_time, committed) > " + time(offsetTime)
+                        + ") IS NOT TRUE)");
         Sql.execute(
                 connection,
-                CLASSIFY.formatted(newestFirst, time(offsetTime), contiguous, queue.table(), PublishedIdTable.TABLE));
-        queue.removeIf("ctid IN (SELECT at FROM absent WHERE delivered OR possible AND " + skipUncertain + ")");
-        return new Counts(
-                Sql.number(connection, "SELECT count(*) FROM absent WHERE delivered"),
-                Sql.number(connection, "SELECT count(*) FROM absent WHERE possible AND NOT delivered"));
+                CLASSIFY.formatted(
+                        newestFirst, time(offsetTime), DeliveryRule.sql(facts), queue.table(), PublishedIdTable.TABLE));
+        Map<String, Long> counts = Sql.counts(connection, "SELECT outcome, count(*) FROM absent GROUP BY 1");
+        List<Outcome> settled = List.of(Outcome.DELIVERED, Outcome.WITHHELD);
+        List<Outcome> uncertain = List.of(Outcome.NOT_AUDITABLE, Outcome.UNVERIFIED);
+        List<String> skipped = Stream.concat(
+                        settled.stream(), uncertain.stream().filter(each -> skipUncertain))
+                .map(Outcome::name)
+                .toList();
+        queue.removeIf("ctid IN (SELECT at FROM absent WHERE outcome" + Sql.isAnyOf(skipped, "text") + ")");
+        return new Counts(sum(counts, settled), sum(counts, uncertain));
+    }
+
+    private static long sum(Map<String, Long> counts, List<Outcome> outcomes) {
+        return outcomes.stream()
+                .mapToLong(each -> counts.getOrDefault(each.name(), 0L))
+                .sum();
     }
 
     private static String time(Optional<Instant> time) {

@@ -9,6 +9,9 @@ import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.topic.EventId;
 
 import java.math.BigInteger;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,11 +30,33 @@ public record MappedTable(TableId id, String name, Router router, Map<String, Co
     private static final String TIMESTAMPTZ = "timestamp with time zone";
     private static final Set<String> INTEGERS = Set.of("smallint", "integer", "bigint");
 
+    private static final String READS_XMIN =
+            "SELECT has_column_privilege(attrelid, attnum, 'SELECT') FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'xmin'";
     /** What common frameworks call a row's creation time. */
     private static final Pattern CREATION_TIME = Pattern.compile("(?i)(created|inserted)_?(at|on|date|time)?(_?utc)?");
 
     public static boolean hasTimeZone(Column column) {
         return column.type().equals(TIMESTAMPTZ);
+    }
+
+    /** How far a row's creation time may differ from the server's clock. */
+    public static Duration clockMargin(List<MappedTable> tables) {
+        List<Column> times =
+                tables.stream().flatMap(table -> table.timeColumn().stream()).toList();
+        if (!times.stream().allMatch(MappedTable::hasTimeZone)) {
+            return Duration.ofHours(15);
+        }
+        return times.stream().allMatch(Column::hasDefault) ? Duration.ZERO : Duration.ofMinutes(10);
+    }
+
+    /** Whether this role may read the rows' {@code xmin}. */
+    public static boolean showTransactions(Connection connection, List<MappedTable> tables) throws SQLException {
+        for (MappedTable table : tables) {
+            if (!Sql.isTrue(connection, READS_XMIN, table.id().sql())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     public String sql(ColumnRole role) {

@@ -1,9 +1,17 @@
 package io.outboxcdc.operations.table;
 
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.deadletter.DeadLetterJournal;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.topic.HeaderText;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** How often an event was replayed, according to its row or a record. */
@@ -13,6 +21,10 @@ public final class ReplayCount {
     public static final String HEADER = "outbox-replay-count";
 
     private static final Set<String> JSON_TYPES = Set.of("json", "jsonb", "text", "character varying");
+
+    private static final String HAS_FUNCTION = """
+            EXISTS (SELECT FROM pg_proc WHERE oid = to_regprocedure(? || '(uuid)') AND has_function_privilege(oid, 'EXECUTE')
+                AND proowner = (SELECT relowner FROM pg_class WHERE oid = ?::regclass))""";
 
     private ReplayCount() {}
 
@@ -31,6 +43,27 @@ public final class ReplayCount {
                 : "0";
     }
 
+    /**
+     * Like {@link #of(MappedTable)}, but reads the headers only of the rows that a repair has reinserted, and also works for the
+     * monitor's role. It is 0 if the headers are unreadable.
+     *
+     * @param transactions the condition on {@code xmin} for the repairs that matter
+     */
+    public static String ofRepaired(Connection connection, MappedTable table, String transactions) throws SQLException {
+        TableId origins = DeadLetterJournal.beside(table.id(), "_origin");
+        if (!fits(table)
+                || !Sql.exists(connection, origins, "first_xact")
+                || !new CatalogReader(connection).isReadable(origins)) {
+            return "0";
+        }
+        List<String> repairs =
+                Sql.texts(connection, "SELECT DISTINCT xmin::text FROM " + origins.sql() + " WHERE " + transactions);
+        Optional<String> count = repairs.isEmpty() ? Optional.empty() : readable(connection, table);
+        return count.map(
+                        each -> "CASE WHEN xmin::text" + Sql.isAnyOf(repairs, "text") + " THEN " + each + " ELSE 0 END")
+                .orElse("0");
+    }
+
     /** The condition that a row has a marker. It runs on every retained row, so it avoids converting {@code jsonb} to text. */
     public static String isPresent(MappedTable table) {
         return fits(table) && table.column(ColumnRole.HEADERS).type().equals("jsonb")
@@ -46,5 +79,21 @@ public final class ReplayCount {
                         .filter(text -> text.matches("[0-9]{1,9}"))
                         .map(Integer::parseInt)
                         .orElse(1);
+    }
+
+    private static Optional<String> readable(Connection connection, MappedTable table) throws SQLException {
+        String headers = table.column(ColumnRole.HEADERS).name();
+        if (Sql.isTrue(
+                connection, "has_column_privilege(?, ?, 'SELECT')", table.id().sql(), headers)) {
+            return Optional.of(of(table));
+        }
+        String function = Sql.related(table.id(), "replay_count").sql();
+        return headers.equals("headers")
+                        && table.column(ColumnRole.ID).name().equals("id")
+                        && table.hasUuids()
+                        && Sql.isTrue(
+                                connection, HAS_FUNCTION, function, table.id().sql())
+                ? Optional.of(function + "(id)")
+                : Optional.empty();
     }
 }

@@ -3,6 +3,9 @@ package io.outboxcdc.operations.table;
 /** SQL that compares a row's 32-bit transaction id with a full one. They must be less than two billion transactions apart. */
 public final class Transactions {
 
+    /** An older transaction is not compared, so that the age of its id cannot wrap around meanwhile. */
+    public static final long MAX_AGE = 1_000_000_000;
+
     private Transactions() {}
 
     /** The condition that {@code xact} is this transaction or a later one. */

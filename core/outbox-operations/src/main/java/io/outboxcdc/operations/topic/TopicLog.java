@@ -14,6 +14,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** A pipeline's topics, as the audit and the repairs read them. */
 public interface TopicLog extends AutoCloseable {
@@ -38,6 +40,14 @@ public interface TopicLog extends AutoCloseable {
                 .filter(range -> topics.contains(range.partition().topic()))
                 .toList();
     }
+
+    /** What the visible ones among these topics hold now. */
+    default List<Range> ranges(EventTopics some) throws InterruptedException {
+        return ranges(topics().stream().filter(some::contains).collect(Collectors.toSet()));
+    }
+
+    /** Waits for the transactions that are open in the matching topics. Fails if one stays open. */
+    default void awaitTransactions(Predicate<String> topics) throws InterruptedException {}
 
     /** May skip the records before the first one with this time or a later one. */
     default List<Range> since(List<Range> ranges, Instant time) {

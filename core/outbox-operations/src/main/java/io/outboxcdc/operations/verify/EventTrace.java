@@ -2,6 +2,9 @@ package io.outboxcdc.operations.verify;
 
 import io.outboxcdc.client.ledger.Finding;
 import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.operations.delivery.DeliveryRule;
+import io.outboxcdc.operations.delivery.Fact;
+import io.outboxcdc.operations.delivery.Outcome;
 import io.outboxcdc.operations.topic.RecordView;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -47,6 +50,7 @@ public final class EventTrace implements FindingSink {
     private boolean discarded;
     private boolean held;
     private boolean filtered;
+    private Optional<DeliveryRule.Verdict> absence = Optional.empty();
 
     @Override
     public void restart() {
@@ -56,11 +60,19 @@ public final class EventTrace implements FindingSink {
         held = false;
         filtered = false;
         discarded = false;
+        absence = Optional.empty();
     }
 
     @Override
     public void take(Finding finding, String id, Optional<FindingSink.Place> place) {
         findings.add(finding.kind());
+    }
+
+    @Override
+    public void absent(Absences.Absence row) {
+        absence = Optional.of(row.verdict());
+        delivered = row.verdict().outcome() == Outcome.DELIVERED;
+        discarded = row.verdict().reason().equals(Fact.DISCARDED.text());
     }
 
     @Override
@@ -88,9 +100,10 @@ public final class EventTrace implements FindingSink {
     }
 
     public String explain(Status status) {
-        return status == Status.UNKNOWN && findings.contains(Kind.NOT_RETAINED)
-                ? "The row is in the outbox, but its delivery could not be checked."
-                : status.explanation;
+        return absence.filter(verdict -> status == Status.UNKNOWN || status == Status.DELIVERED)
+                .map(verdict ->
+                        "The row is in the outbox, and Kafka shows no record of it, but " + verdict.reason() + ".")
+                .orElse(status.explanation);
     }
 
     public List<RecordView> records() {
@@ -117,6 +130,6 @@ public final class EventTrace implements FindingSink {
         if (filtered && records.isEmpty()) {
             return Status.FILTERED;
         }
-        return records.isEmpty() ? Status.UNKNOWN : Status.DEAD_LETTERED;
+        return records.isEmpty() || absence.isPresent() ? Status.UNKNOWN : Status.DEAD_LETTERED;
     }
 }

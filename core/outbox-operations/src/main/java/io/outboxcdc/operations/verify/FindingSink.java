@@ -23,6 +23,9 @@ public interface FindingSink {
      */
     void take(Finding finding, String id, Optional<Place> place);
 
+    /** Takes the explanation of each row without a record, before its finding if it has one. */
+    default void absent(Absences.Absence absence) {}
+
     /** Takes each record that has an id, before any finding. The {@code key} is that of {@link Finding#id}. */
     default void read(UUID key, long timestamp) {}
 

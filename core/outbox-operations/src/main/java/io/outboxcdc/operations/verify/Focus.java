@@ -30,9 +30,6 @@ public record Focus(
 
     static final Focus ALL = new Focus(table -> "true", Map.of(), Instant.MIN, List.of());
 
-    private static final String READS_XMIN =
-            "SELECT has_column_privilege(attrelid, attnum, 'SELECT') FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'xmin'";
-
     /** Starts from the last valid checkpoint before the event or time that the options ask for, if there is one. */
     static Focus fromCheckpoint(Connection connection, VerifyOptions options, TopicLog log)
             throws SQLException, InterruptedException {
@@ -77,14 +74,10 @@ public record Focus(
                         .isPresent()) {
             return false;
         }
-        for (MappedTable table : tables) {
-            if (table.time().isEmpty()
-                    || new OutboxColumns(table, false, false).relayed()
-                    || !Sql.isTrue(connection, READS_XMIN, table.id().sql())) {
-                return false;
-            }
-        }
-        return true;
+        return tables.stream()
+                        .allMatch(
+                                table -> table.time().isPresent() && !new OutboxColumns(table, false, false).relayed())
+                && MappedTable.showTransactions(connection, tables);
     }
 
     /** The selected rows, and those that they can have overtaken. The first term lets the time index or partition pruning apply. */

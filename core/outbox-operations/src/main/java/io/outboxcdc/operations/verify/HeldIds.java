@@ -2,9 +2,6 @@ package io.outboxcdc.operations.verify;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.HoldTables;
-import io.outboxcdc.client.ledger.Finding;
-import io.outboxcdc.client.ledger.Finding.Kind;
-import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.topic.EventId;
 
@@ -12,9 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.stream.LongStream;
 
@@ -23,10 +18,6 @@ final class HeldIds {
 
     /** The ids as sorted digests, because there can be millions. */
     private long[] digests = new long[0];
-
-    private long seemingLost;
-    private long seemingRemoved;
-    private long matched;
 
     /**
      * Reads the ids of the held events. Call it after the slot has confirmed the rows and before the topics are read, so that an
@@ -53,38 +44,6 @@ final class HeldIds {
 
     boolean contains(String id) {
         return digests.length > 0 && Arrays.binarySearch(digests, digest(id)) >= 0;
-    }
-
-    Finding corrected(Finding finding, String id) {
-        Kind kind = finding.kind();
-        if ((kind != Kind.LOST && kind != Kind.NOT_RETAINED && kind != Kind.ON_THE_WAY) || !contains(id)) {
-            return finding;
-        }
-        matched++;
-        seemingLost += kind == Kind.LOST ? 1 : 0;
-        seemingRemoved += kind == Kind.NOT_RETAINED ? 1 : 0;
-        return new Finding(Kind.ON_THE_WAY, finding.id(), finding.at(), finding.times());
-    }
-
-    /** A copy of the tally in which held events count as pending, instead of lost or expired. */
-    Tally corrected(Tally tally) {
-        Map<Kind, Long> found = new HashMap<>(tally.found());
-        found.merge(Kind.LOST, -seemingLost, Long::sum);
-        found.merge(Kind.NOT_RETAINED, -seemingRemoved, Long::sum);
-        found.merge(Kind.ON_THE_WAY, seemingLost + seemingRemoved, Long::sum);
-        return new Tally(
-                tally.committed(),
-                found,
-                tally.sentAgain(),
-                tally.withoutSequence(),
-                tally.tied(),
-                tally.ordered(),
-                tally.spreadAggregates());
-    }
-
-    /** How many of the compared events are held. */
-    long matched() {
-        return matched;
     }
 
     private static long digest(String id) {

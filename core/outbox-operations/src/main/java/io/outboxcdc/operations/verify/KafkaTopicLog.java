@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Reads Kafka's committed records. Use an instance briefly, because it does not forget deleted partitions. */
 public final class KafkaTopicLog implements TopicLog {
@@ -58,13 +59,18 @@ public final class KafkaTopicLog implements TopicLog {
 
     @Override
     public List<Range> ranges() throws InterruptedException {
-        Set<TopicPartition> open = topics.awaitTransactions(transactionWait, progress);
+        awaitTransactions(topic -> true);
+        return topics.kafka().ranges(topics.names());
+    }
+
+    @Override
+    public void awaitTransactions(Predicate<String> awaited) throws InterruptedException {
+        Set<TopicPartition> open = topics.awaitTransactions(awaited, transactionWait, progress);
         if (!open.isEmpty()) {
             throw new CannotVerifyException(
                     "a producer's transaction is open in " + open.iterator().next()
                             + " and hides later records; if it does not end, run kafka-transactions.sh find-hanging");
         }
-        return topics.kafka().ranges(topics.names());
     }
 
     @Override

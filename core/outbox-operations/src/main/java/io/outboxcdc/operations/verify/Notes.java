@@ -2,11 +2,13 @@ package io.outboxcdc.operations.verify;
 
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Tally;
+import io.outboxcdc.operations.delivery.Outcome;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.verify.OutboxDatabase.RowsRead;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The explanations printed below the counts. */
 final class Notes {
@@ -23,13 +25,13 @@ final class Notes {
         this.tally = tally;
     }
 
-    List<String> all(SlotScope scope, DeliveryState slots, Retention retention, Comparison comparison) {
-        delivery(scope, slots, retention);
-        coverage(comparison);
+    List<String> all(SlotScope scope, DeliveryState slots, Absences absences, Comparison comparison) {
+        delivery(scope, slots);
+        absences(absences, comparison);
         if (options.eventId().isEmpty()) {
             add(
-                    comparison.held() > 0,
-                    comparison.held()
+                    absences.held() > 0,
+                    absences.held()
                             + " of the events on the way are held after a dead letter: see docs/how-to/release-a-held-aggregate.md.");
             scope(comparison);
             order();
@@ -37,7 +39,7 @@ final class Notes {
         return notes;
     }
 
-    private void delivery(SlotScope scope, DeliveryState slots, Retention retention) {
+    private void delivery(SlotScope scope, DeliveryState slots) {
         String slot = "Slot " + String.join(", ", scope.awaited());
         String missing = scope.lostShards().isEmpty() ? slot : "Slot " + String.join(", ", scope.lostShards());
         String grace = options.grace().toSeconds() + " s";
@@ -72,24 +74,26 @@ final class Notes {
                 slots == DeliveryState.CONFIRMED && pending && rows.marked(),
                 "Rows without published_at wait for the polling relay. Retry after the handover.");
         add(
-                tally.count(Kind.NOT_RETAINED) > 0 && retention.droppedUntil().isPresent(),
-                "Events that seem missing or late may have been delivered and deleted since: " + retention.reason()
-                        + ".");
-        add(
                 rows.idsMayClash(),
                 "Several tables have ids that are not UUIDs. Events that share an id are compared by count only: their order is not checked,"
                         + " and a record from one table can hide a loss or a dead letter in another.");
     }
 
-    private void coverage(Comparison comparison) {
-        Coverage coverage = comparison.coverage();
+    private void absences(Absences absences, Comparison comparison) {
+        List<String> reasons = Stream.of(Outcome.NOT_AUDITABLE, Outcome.UNVERIFIED)
+                .flatMap(outcome -> absences.reasons(outcome).stream())
+                .toList();
+        add(!reasons.isEmpty(), "Cannot tell whether missing events are lost: " + String.join("; ", reasons) + ".");
         add(
-                tally.count(Kind.NOT_RETAINED) + tally.count(Kind.ON_THE_WAY) > 0
-                        && !coverage.doubts().isEmpty(),
-                "Cannot tell whether missing events are lost: " + String.join("; ", coverage.doubts()) + ".");
+                reasons.isEmpty() && tally.count(Kind.NOT_RETAINED) > 0,
+                "Events that seem late may be duplicates: their topic is compacted, or has dropped its oldest records.");
+        add(
+                absences.count(Outcome.DELIVERED) > 0,
+                "Kafka no longer shows " + absences.count(Outcome.DELIVERED)
+                        + " events that the audit has verified. They count as delivered.");
         add(
                 comparison.filtered() > 0,
-                "Rows not compared, because transform " + String.join(", ", coverage.filters())
+                "Rows not compared, because transform " + String.join(", ", comparison.filters())
                         + " drops their events: " + comparison.filtered() + ".");
         add(
                 tally.count(Kind.LOST) > 0 && options.tables().connector().isEmpty(),

@@ -4,10 +4,12 @@ import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.table.MappedTable;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -71,11 +73,25 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
         return List.copyOf(columns);
     }
 
-    /** Reads id, aggregate type, key, time in microseconds, the two numbers of the order, and whether the row is selected. */
-    String query(OrderSource order, RowSelection selection) {
+    /** The query for a window of the audit. */
+    String query(WindowComparison.Rows rows) {
+        return query(
+                new OrderSource.None(),
+                new RowSelection("true", rows.selected(), Optional.empty(), List.of()),
+                rows.time().map(Sql::timestamp).or(mapped::time),
+                Labels.bits(rows.facts()) + ", " + rows.replays());
+    }
+
+    /** The query for a verification. {@code replays} is SQL for how often a row was replayed. */
+    String query(OrderSource order, RowSelection selection, Map<Fact, String> facts, String replays) {
+        return query(
+                order, selection, time(order instanceof OrderSource.CommitTime), Labels.bits(facts) + ", " + replays);
+    }
+
+    /** Reads id, aggregate type, key, time in microseconds, the two numbers of the order, whether the row is selected, and its label. */
+    private String query(OrderSource order, RowSelection selection, Optional<String> time, String label) {
         // The latest timestamps overflow a bigint of microseconds.
-        String micros = time(order instanceof OrderSource.CommitTime)
-                .map(
+        String micros = time.map(
                         "CASE WHEN isfinite(%1$s) THEN (extract(epoch FROM least(%1$s, '9999-12-31')) * 1000000)::bigint END"
                                 ::formatted)
                 .orElse("NULL::bigint");
@@ -89,7 +105,7 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
                         mapped.text(ColumnRole.KEY),
                         micros,
                         sequence(order));
-        String from = " FROM " + table() + " WHERE ";
+        String from = ", " + label + " FROM " + table() + " WHERE ";
         // With OR in place of the union the server cannot join, and may read the table once for each row.
         return select
                 + selection.compared()

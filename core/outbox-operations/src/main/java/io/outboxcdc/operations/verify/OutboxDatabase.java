@@ -3,7 +3,9 @@ package io.outboxcdc.operations.verify;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.checkpoint.AuditEvidence;
 import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.EventTopics;
 
 import java.sql.Connection;
@@ -24,6 +26,7 @@ public final class OutboxDatabase implements AutoCloseable {
      *
      * @param rows the number of selected rows
      * @param position a WAL position after the commit of every row that was read
+     * @param beforeXid the oldest transaction whose rows may not have been read
      * @param readAt the server's time
      * @param absentTypes requested aggregate types that no row has
      * @param published with the polling relay, a query for whether it has published all of these rows
@@ -34,6 +37,7 @@ public final class OutboxDatabase implements AutoCloseable {
             List<MappedTable> tables,
             long rows,
             String position,
+            long beforeXid,
             OrderSource order,
             Instant readAt,
             List<String> absentTypes,
@@ -95,7 +99,7 @@ public final class OutboxDatabase implements AutoCloseable {
         }
     }
 
-    RowsRead readInto(Comparison comparison, TopicRetention retention, Focus focus) throws SQLException {
+    RowsRead readInto(Comparison comparison, AuditEvidence evidence, Focus focus) throws SQLException {
         List<MappedTable> selected = options.tables().selectedIfAny(connection);
         List<OutboxColumns> tables = new ArrayList<>();
         boolean commitTimes = Sql.tracksCommitTimes(connection);
@@ -113,12 +117,13 @@ public final class OutboxDatabase implements AutoCloseable {
                 text("SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')"));
         String position = text(
                 "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_insert_lsn() END)::text");
+        long beforeXid = Sql.number(connection, "SELECT pg_snapshot_xmin(pg_current_snapshot())");
         List<String> published = new ArrayList<>();
         for (OutboxColumns table : tables) {
             RowSelection choice = selected.contains(table.mapped())
                     ? RowSelection.of(options, table, usesCommitTime(table), tables.size() == 1)
                     : new RowSelection("false", "true", Optional.empty(), List.of());
-            read(table, order, choice.within(focus.rows().apply(table.mapped())), comparison, retention);
+            read(table, order, choice.within(focus.rows().apply(table.mapped())), comparison, evidence);
             if (table.relayed()) {
                 published.add("(" + table.isPublishedUpTo(text(table.lastUnpublished())) + ")");
             }
@@ -129,6 +134,7 @@ public final class OutboxDatabase implements AutoCloseable {
                 selected,
                 rowsSelected,
                 position,
+                beforeXid,
                 order,
                 readAt,
                 List.copyOf(absentTypes),
@@ -163,23 +169,28 @@ public final class OutboxDatabase implements AutoCloseable {
     }
 
     private void read(
-            OutboxColumns table,
-            OrderSource order,
-            RowSelection choice,
-            Comparison comparison,
-            TopicRetention retention)
+            OutboxColumns table, OrderSource order, RowSelection choice, Comparison comparison, AuditEvidence evidence)
             throws SQLException {
         if (DetachedPartitions.areHidden(connection, table.mapped().id())) {
             throw refusal(table, order);
         }
+        MappedTable mapped = table.mapped();
+        // Only the connector's configuration shows whether records carry the count.
+        String replays =
+                options.tables().connector().isPresent() && MappedTable.showTransactions(connection, List.of(mapped))
+                        ? ReplayCount.ofRepaired(connection, mapped, "true")
+                        : "0";
         try {
             Sql.forEach(
                     connection,
-                    table.query(order, choice),
+                    table.query(
+                            order,
+                            choice,
+                            table.relayed() ? Map.of() : evidence.about(AuditEvidence.Row.of(mapped)),
+                            replays),
                     row -> {
-                        boolean selected = row.getBoolean(7);
-                        comparison.addRow(table.mapped(), row, selected, retention);
-                        if (selected) {
+                        comparison.addRow(mapped, row);
+                        if (row.getBoolean(7)) {
                             absentTypes.remove(Objects.requireNonNullElse(row.getString(2), ""));
                             rowsSelected++;
                         }

@@ -16,25 +16,25 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The event and dead-letter topics of a comparison. Partitions are numbered as lanes for the ledger. */
+/** The event and dead-letter topics of a comparison.  */
 final class PipelineTopics implements AutoCloseable {
     private static final long POLL_MILLIS = 200;
 
     private final TopicScanner kafka;
     private EventTopics topics;
     private final boolean readUncommitted;
-    private final List<TopicPartition> lanes = new ArrayList<>();
-    private final Map<TopicPartition, Integer> numbers = new HashMap<>();
+    private final Set<TopicPartition> partitions = new LinkedHashSet<>();
     private long records;
 
     PipelineTopics(TopicScanner kafka, EventTopics topics, boolean readUncommitted) {
@@ -53,11 +53,13 @@ final class PipelineTopics implements AutoCloseable {
         return offsets(Range::end);
     }
 
-    /** Waits for the producer transactions that are open now. Returns the partitions in which one still hides records. */
-    Set<TopicPartition> awaitTransactions(Duration atMost, ProgressLog progress) throws InterruptedException {
+    /** Waits for the producer transactions that are open now in the matching topics. Returns the partitions in which one still hides records. */
+    Set<TopicPartition> awaitTransactions(Predicate<String> awaited, Duration atMost, ProgressLog progress)
+            throws InterruptedException {
         // A topic may have been created since the last listing.
         findPartitions();
-        Map<TopicPartition, Long> written = written();
+        Map<TopicPartition, Long> written = written(
+                partitions.stream().filter(each -> awaited.test(each.topic())).toList());
         long end = System.nanoTime() + atMost.toNanos();
         while (true) {
             Map<TopicPartition, Long> readable = ends();
@@ -84,7 +86,7 @@ final class PipelineTopics implements AutoCloseable {
             ProgressLog progress,
             TopicScanner.Batches<ConsumerRecord<byte[], byte[]>> batches)
             throws SQLException {
-        List<Range> ranges = kafka.partitionRanges(lanes).stream()
+        List<Range> ranges = kafka.partitionRanges(List.copyOf(partitions)).stream()
                 .map(range -> range.from(offsets.getOrDefault(range.partition(), 0L)))
                 .toList();
         kafka.read(since.map(time -> since(ranges, time)).orElse(ranges), batch -> {
@@ -123,13 +125,8 @@ final class PipelineTopics implements AutoCloseable {
         }
     }
 
-    /** The partitions by lane number. */
-    List<TopicPartition> lanes() {
-        return List.copyOf(lanes);
-    }
-
     Set<String> names() {
-        return lanes.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        return partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     }
 
     long records() {
@@ -151,21 +148,22 @@ final class PipelineTopics implements AutoCloseable {
     }
 
     private void findPartitions() {
-        kafka.partitions(topics::contains).forEach(this::lane);
+        partitions.addAll(kafka.partitions(topics::contains));
     }
 
     private Map<TopicPartition, Long> offsets(Function<Range, Long> bound) {
-        return kafka.partitionRanges(lanes).stream().collect(Collectors.toMap(Range::partition, bound));
+        return kafka.partitionRanges(List.copyOf(partitions)).stream()
+                .collect(Collectors.toMap(Range::partition, bound));
     }
 
-    private Map<TopicPartition, Long> written() throws InterruptedException {
-        if (readUncommitted || lanes.isEmpty()) {
+    private Map<TopicPartition, Long> written(List<TopicPartition> awaited) throws InterruptedException {
+        if (readUncommitted || awaited.isEmpty()) {
             return Map.of();
         }
         Map<TopicPartition, Long> ends = new HashMap<>();
         try {
             kafka.admin()
-                    .listOffsets(lanes.stream().collect(Collectors.toMap(lane -> lane, lane -> OffsetSpec.latest())))
+                    .listOffsets(awaited.stream().collect(Collectors.toMap(each -> each, each -> OffsetSpec.latest())))
                     .all()
                     .get()
                     .forEach((partition, last) -> ends.put(partition, last.offset()));
@@ -173,12 +171,5 @@ final class PipelineTopics implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new CannotVerifyException("Cannot read the end offsets of the topics: " + e.getCause(), e);
         }
-    }
-
-    int lane(TopicPartition partition) {
-        return numbers.computeIfAbsent(partition, added -> {
-            lanes.add(added);
-            return lanes.size() - 1;
-        });
     }
 }

@@ -6,12 +6,15 @@ import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.client.ledger.Finding.Kind;
-import io.outboxcdc.client.ledger.Position;
 import io.outboxcdc.client.ledger.Settlement;
 import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.checkpoint.AuditEvidence;
+import io.outboxcdc.operations.delivery.Routes;
+import io.outboxcdc.operations.delivery.TopicCleanup;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.topic.TopicLog;
 import io.outboxcdc.operations.verify.OutboxDatabase.RowsRead;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -19,7 +22,6 @@ import org.apache.kafka.common.TopicPartition;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,13 +57,13 @@ public final class Verification {
     }
 
     private VerifyResult run(Optional<Connection> session, Focus focus) throws InterruptedException {
-        Pass first = pass(session, focus);
+        Pass first = pass(session, focus, !full && session.isEmpty());
         if (!first.needsFullPass()) {
             return first.result();
         }
         progress.say("comparing once more, with all records");
-        return new Verification(options.readingAll(), progress, sink, true)
-                .pass(session, focus.withAllRecords())
+        return new Verification(options.readingAll(), progress, sink, full)
+                .pass(session, focus.withAllRecords(), false)
                 .result();
     }
 
@@ -81,49 +83,26 @@ public final class Verification {
      */
     private record Pass(VerifyResult result, boolean needsFullPass) {}
 
-    private Pass pass(Optional<Connection> session, Focus requested) throws InterruptedException {
+    private Pass pass(Optional<Connection> session, Focus requested, boolean mayNarrow) throws InterruptedException {
         sink.restart();
         try (OutboxDatabase database = new OutboxDatabase(options, progress, session);
                 PipelineTopics topics = new PipelineTopics(
                         TopicScanner.headersOnly(options.client(), options.readUncommitted()),
                         options.topics(),
-                        options.readUncommitted());
-                Comparison comparison = new Comparison(
-                        options, sink, new Coverage(options, topics.kafka().topics(), topics::isHidden))) {
-            Focus focus = full || session.isPresent()
-                    ? requested
-                    : Focus.fromCheckpoint(
-                            database.connection(), options, new KafkaTopicLog(topics.kafka(), options.topics()));
+                        options.readUncommitted())) {
+            TopicLog log = new KafkaTopicLog(topics.kafka(), options.topics());
+            Focus focus = mayNarrow ? Focus.fromCheckpoint(database.connection(), options, log) : requested;
+            // An absent row leads from a checkpoint to a second pass, which explains it.
+            AuditEvidence evidence = focus.offsets().isEmpty()
+                    ? AuditEvidence.read(database.connection(), options.tables(), options.slots(), log, !full)
+                    : AuditEvidence.none();
+            List<MappedTable> tables = options.tables().selectedIfAny(database.connection());
             topics.include(database.topics(focus));
-            Map<TopicPartition, Long> endsBefore = topics.ends();
-            Map<TopicPartition, Long> beginningsBefore = topics.beginnings();
-            TopicRetention retention = TopicRetention.read(topics, options, Instant.now());
-            RowsRead rows = database.readInto(comparison, retention, focus);
-            // The snapshot may contain the first row of a new aggregate type.
-            topics.include(database.topics(focus));
-            SlotScope scope = SlotScope.read(database.connection(), options, rows);
-            DeliveryState slots = scope.await(database.connection(), rows, options.grace(), progress);
-            comparison.readHeld(database.connection(), rows.tables());
-            Set<TopicPartition> unreadable = topics.awaitTransactions(options.grace(), progress);
-            Unread unread =
-                    new Unread(DetachedPartitions.read(database.connection(), rows.tables(), options), unreadable);
-            comparison.readDiscarded(database.connection(), rows.tables());
-            readRecords(topics, comparison, endsBefore, rows, slots, focus);
-            VerifyResult result =
-                    evaluate(topics, comparison, rows, scope, slots, retention, unread, session.isPresent());
-            for (String note : focus.notes()) {
-                result = result.withNote(note);
+            Routes routes = new Routes(options.tables(), options.topics(), log.topics(), log::isHidden);
+            try (Comparison comparison = new Comparison(
+                    options, sink, routes, () -> TopicCleanup.read(log, topics.names(), evidence.search(), tables))) {
+                return compare(database, topics, comparison, evidence, focus, session.isPresent());
             }
-            boolean needsOlderRecords = !focus.offsets().isEmpty()
-                    && (hasMissing(result.tally()) || comparison.selectsRowBefore(focus.recordsSince()));
-            return new Pass(
-                    result,
-                    needsOlderRecords
-                            || (hasMissingOrOutOfOrder(result.tally())
-                                    && (options.readSince().isPresent()
-                                            || !topics.beginnings()
-                                                    .entrySet()
-                                                    .containsAll(beginningsBefore.entrySet()))));
         } catch (SQLException e) {
             throw new CannotVerifyException("Cannot read the outbox: " + SqlErrors.firstLine(e), e);
         } catch (KafkaException e) {
@@ -131,6 +110,42 @@ public final class Verification {
         } catch (UncheckedIOException e) {
             throw new CannotVerifyException(e.getMessage() + " Choose another directory with --temp-folder.", e);
         }
+    }
+
+    private Pass compare(
+            OutboxDatabase database,
+            PipelineTopics topics,
+            Comparison comparison,
+            AuditEvidence evidence,
+            Focus focus,
+            boolean othersFound)
+            throws SQLException, InterruptedException {
+        Map<TopicPartition, Long> endsBefore = topics.ends();
+        Map<TopicPartition, Long> beginningsBefore = topics.beginnings();
+        RowsRead rows = database.readInto(comparison, evidence, focus);
+        // The snapshot may contain the first row of a new aggregate type.
+        topics.include(database.topics(focus));
+        SlotScope scope = SlotScope.read(database.connection(), options, rows);
+        DeliveryState slots = scope.await(database.connection(), rows, options.grace(), progress);
+        comparison.readWithheld(database.connection(), rows.tables(), rows.beforeXid());
+        Set<TopicPartition> unreadable = topics.awaitTransactions(
+                topic -> Destination.matches(options.topics().deadLetters(), topic) || !comparison.isCopy(topic),
+                options.grace(),
+                progress);
+        Unread unread = new Unread(DetachedPartitions.read(database.connection(), rows.tables(), options), unreadable);
+        readRecords(topics, comparison, endsBefore, rows, slots, focus);
+        VerifyResult result = evaluate(topics, comparison, rows, scope, slots, unread, othersFound);
+        for (String note : focus.notes()) {
+            result = result.withNote(note);
+        }
+        boolean needsOlderRecords = !focus.offsets().isEmpty()
+                && (hasMissing(result.tally()) || comparison.selectsRowBefore(focus.recordsSince()));
+        return new Pass(
+                result,
+                needsOlderRecords
+                        || (hasMissingOrOutOfOrder(result.tally())
+                                && (options.readSince().isPresent()
+                                        || !topics.beginnings().entrySet().containsAll(beginningsBefore.entrySet()))));
     }
 
     private void readRecords(
@@ -149,18 +164,13 @@ public final class Verification {
                             + ". Check --topics and --dead-letter-topic, and that the Kafka user has the DESCRIBE and READ ACLs on them.");
         }
         boolean uuids = rows.tables().stream().allMatch(MappedTable::hasUuids);
-        topics.read(
-                options.readSince(),
-                focus.offsets(),
-                progress,
-                batch -> batch.forEach(record -> {
-                    TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-                    comparison.addRecord(
-                            record,
-                            new Position(topics.lane(partition), record.offset()),
-                            record.offset() >= endsBefore.getOrDefault(partition, 0L),
-                            uuids);
-                }));
+        topics.read(options.readSince(), focus.offsets(), progress, batch -> {
+            if (!batch.isEmpty()) {
+                TopicPartition partition =
+                        new TopicPartition(batch.get(0).topic(), batch.get(0).partition());
+                comparison.addRecords(batch, endsBefore.getOrDefault(partition, 0L), uuids);
+            }
+        });
     }
 
     private VerifyResult evaluate(
@@ -169,16 +179,16 @@ public final class Verification {
             RowsRead rows,
             SlotScope scope,
             DeliveryState slots,
-            TopicRetention retention,
             Unread unread,
             boolean othersFound) {
         progress.say("comparing");
         Settlement settlement = new Settlement(
                 unread.openTransactions().isEmpty() ? settledUntilMicros(slots, rows) : Long.MIN_VALUE,
                 options.wholeTable() && !othersFound);
-        Tally tally = comparison.evaluate(settlement, topics.lanes());
+        Comparison.Result result = comparison.evaluate(settlement, Set.of());
+        Tally tally = result.tally();
         List<String> notes =
-                new Notes(options, rows, tally, othersFound).all(scope, slots, retention.doubted(), comparison);
+                new Notes(options, rows, tally, othersFound).all(scope, slots, result.absences(), comparison);
         notes.addAll(unread.notes());
         if (options.eventId().isPresent()
                 && (tally.count(Kind.LOST) > 0 || (rows.rows() == 0 && tally.count(Kind.UNKNOWN) == 0))) {
@@ -199,7 +209,7 @@ public final class Verification {
                 rows.order(),
                 unread.isNothing() && rows.absentTypes().isEmpty() && !orderByHasNoEffect(tally) && !ambiguous,
                 notes,
-                comparison.held(),
+                result.absences().held(),
                 othersFound);
     }
 

@@ -3,15 +3,15 @@ package io.outboxcdc.operations.verify;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.TransformChain;
 import io.outboxcdc.client.ledger.Finding;
 import io.outboxcdc.client.ledger.Finding.Kind;
-import io.outboxcdc.client.ledger.Position;
 import io.outboxcdc.client.ledger.Settlement;
-import io.outboxcdc.client.ledger.Tally;
+import io.outboxcdc.operations.delivery.Fact;
+import io.outboxcdc.operations.delivery.Route;
+import io.outboxcdc.operations.delivery.Routes;
+import io.outboxcdc.operations.delivery.Search;
+import io.outboxcdc.operations.delivery.TopicCleanup;
 import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
 import io.outboxcdc.operations.topic.TopicLog;
 import io.outboxcdc.sql.internal.task.RowSecurity;
@@ -21,10 +21,8 @@ import org.apache.kafka.common.TopicPartition;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -32,8 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongFunction;
-import java.util.function.ToLongFunction;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,35 +38,17 @@ import java.util.stream.Stream;
 public final class WindowComparison implements AutoCloseable {
 
     /**
-     * SQL conditions on a table.
+     * The rows of a table that meet an SQL condition.
      *
-     * @param routed the rows to which the connector's current configuration applied
-     * @param recent whether their records follow {@link Search#recentStart} regardless of their age
+     * @param facts a condition for each fact that can hold for them
+     * @param replays SQL for how often a row was replayed
+     * @param time replaces their creation time, if that says nothing about when they were published
      */
-    public record Rows(MappedTable table, String selected, String routed, boolean recent) {}
+    public record Rows(
+            MappedTable table, String selected, Map<Fact, String> facts, String replays, Optional<Instant> time) {}
 
-    /**
-     * Where records are expected.
-     *
-     * @param start each partition's first offset to read
-     * @param recentStart the records of rows created after {@code recent} follow this offset, so earlier expiry does not excuse their absence
-     */
-    public record Search(ToLongFunction<Range> start, Instant recent, ToLongFunction<Range> recentStart) {
-        public static Search from(ToLongFunction<Range> start) {
-            return new Search(start, Instant.MAX, start);
-        }
-    }
-
-    /**
-     * The counts of a comparison.
-     *
-     * @param unverified rows without a record that may nevertheless have been delivered or filtered
-     * @param held rows that wait after a dead letter; {@link #report} gives them as {@link Kind#ON_THE_WAY}
-     * @param doubt the possible reasons for the unverified rows
-     * @param oldest the earliest time of a compared row
-     */
-    public record Result(
-            long verified, long missing, long duplicated, long unverified, long held, String doubt, Instant oldest) {}
+    /** The counts of a comparison. */
+    public record Result(long rows, long duplicated, Absences absences) {}
 
     /** Sees every batch that is read, and returns the records that may account for a row. */
     public interface Observer {
@@ -77,99 +56,108 @@ public final class WindowComparison implements AutoCloseable {
                 throws SQLException;
     }
 
-    /** Where a type's events go, and why one may be absent there. */
-    private record Route(Set<String> topics, Optional<String> doubt) {}
-
     private static final Settlement CONFIRMED = new Settlement(OutboxColumns.UNPUBLISHED - 1, false);
     private static final int FILTER_BITS = 1 << 23;
-    private static final int MAX_DOUBTS = 3;
 
     private final VerifyOptions options;
     private final TopicLog log;
+    private final Search search;
     private final Comparison comparison;
-    private final Set<String> destinations = new HashSet<>();
-
+    private final List<MappedTable> tables = new ArrayList<>();
     /** Hashes of the rows' ids, so that a long search for a few events sorts few records. */
     private final BitSet wanted = new BitSet(FILTER_BITS);
 
     private FindingSink sink = (finding, id, place) -> {};
-    private List<Range> ranges = List.of();
-    private long oldestMicros = Long.MAX_VALUE;
+    private Set<String> read = Set.of();
+    private Optional<Map<String, TopicCleanup>> cleanup = Optional.empty();
 
-    public WindowComparison(VerifyOptions options, TopicLog log) {
+    public WindowComparison(VerifyOptions options, TopicLog log, Routes routes, Search search) {
         this.options = options;
         this.log = log;
-        this.comparison = new Comparison(options, this::take, new Coverage(options, log.topics(), log::isHidden));
+        this.search = search;
+        this.comparison = new Comparison(
+                options,
+                new FindingSink() {
+                    @Override
+                    public void take(Finding finding, String id, Optional<Place> place) {
+                        sink.take(finding, id, place);
+                    }
+
+                    @Override
+                    public void absent(Absences.Absence absence) {
+                        sink.absent(absence);
+                    }
+                },
+                routes,
+                this::cleanup);
+    }
+
+    /** Reads rows in the caller's transaction, and returns how many of them are compared. */
+    public long addRows(Connection connection, Rows rows) throws SQLException {
+        MappedTable table = rows.table();
+        tables.add(table);
+        // Keep row_security on if a policy shows all rows, because turning it off makes every policy an error.
+        boolean openPolicy = RowSecurity.find(
+                        connection, table.id().schema(), table.id().name(), "", null)
+                .stream()
+                .anyMatch(found -> !found.hidesRows());
+        Sql.execute(connection, "SET LOCAL row_security = " + openPolicy);
+        AtomicLong compared = new AtomicLong();
+        Sql.forEach(connection, new OutboxColumns(table, false, false).query(rows), row -> {
+            wanted.set(hash(HeaderText.unwrap(Objects.requireNonNullElse(row.getString(1), ""))));
+            compared.addAndGet(comparison.addRow(table, row) ? 1 : 0);
+        });
+        return compared.get();
     }
 
     /**
-     * Whether all matching topics are read. Otherwise only the topics of the compared rows are read, because other matching
-     * topics may be unrelated or reuse the ids.
+     * Reads the dead-letter topics, the destinations of the rows, and those of {@code others}. No other topic is read or awaited.
+     * Call it once, after the rows, in auto-commit mode. Returns all of the pipeline's partitions as it found them.
+     *
+     * @param beforeXid the first transaction whose rows were not read
      */
-    public static boolean readsAllTopics(EventTopics topics, List<MappedTable> tables) {
-        return topics.origin() == EventTopics.Origin.ROUTER && tables.stream().allMatch(MappedTable::hasUuids);
-    }
-
-    /** Call it once, in auto-commit mode. */
-    public Result run(Connection connection, List<Rows> rows, Search search, Observer observer)
+    public List<Range> addRecords(Connection connection, long beforeXid, List<Route> others, Observer observer)
             throws SQLException, InterruptedException {
-        List<MappedTable> tables = rows.stream().map(Rows::table).toList();
-        comparison.readHeld(connection, tables);
-        ranges = log.ranges();
-        Set<TopicPartition> trimmed = trimmed(ranges, search.start());
-        Set<TopicPartition> recentlyTrimmed = trimmed(ranges, search.recentStart());
-        Pipeline pipeline = options.tables().pipeline();
-        WindowRetention ofOlder = new WindowRetention(pipeline, log, ranges, trimmed);
-        WindowRetention ofRecent =
-                recentlyTrimmed.equals(trimmed) ? ofOlder : new WindowRetention(pipeline, log, ranges, recentlyTrimmed);
-        connection.setAutoCommit(false);
-        Sql.execute(connection, "SET LOCAL lock_timeout = '5s'; SET LOCAL jit = off");
-        for (Rows each : rows) {
-            readRows(
-                    connection,
-                    each,
-                    micros -> each.recent() || time(micros).isAfter(search.recent()) ? ofRecent : ofOlder);
-        }
-        connection.setAutoCommit(true);
-        readRecords(tables, search.start(), observer);
-
-        Tally tally = comparison.evaluate(CONFIRMED, lanes());
-        long missing = tally.count(Kind.LOST);
-        List<Range> after = missing > 0 ? log.ranges() : ranges;
-        if (!trimmed.containsAll(trimmed(after, search.start()))
-                || !recentlyTrimmed.containsAll(trimmed(after, search.recentStart()))) {
-            throw new CannotVerifyException("Kafka deleted old records during the comparison");
-        }
-        long unverified = tally.count(Kind.NOT_RETAINED) + tally.count(Kind.ON_THE_WAY) - comparison.held();
-        List<String> doubts = new ArrayList<>();
-        if (tally.count(Kind.ON_THE_WAY) > comparison.held()) {
-            doubts.add("events were left to the polling relay");
-        }
-        if (tally.count(Kind.NOT_RETAINED) > 0) {
-            Stream.concat(comparison.coverage().doubts().stream(), Stream.concat(ofRecent.doubts(), ofOlder.doubts()))
-                    .distinct()
-                    .limit(MAX_DOUBTS)
-                    .forEach(doubts::add);
-        }
-        return new Result(
-                tally.committed() - missing - unverified - comparison.held(),
-                missing,
-                tally.count(Kind.DUPLICATED),
-                unverified,
-                comparison.held(),
-                String.join(", ", doubts),
-                time(oldestMicros));
-    }
-
-    /** The partitions as {@link #run} found them. */
-    public List<Range> ranges() {
+        comparison.readWithheld(connection, tables, beforeXid);
+        Set<String> destinations = new HashSet<>(options.topics().deadLetters());
+        Stream.concat(comparison.routes().stream(), others.stream())
+                .forEach(route -> destinations.addAll(route.topics()));
+        List<Range> ranges = log.ranges(options.topics());
+        read = ranges.stream()
+                .map(range -> range.partition().topic())
+                .distinct()
+                .filter(topic -> Destination.matches(destinations, topic))
+                .collect(Collectors.toSet());
+        Map<TopicPartition, Range> byPartition = ranges.stream()
+                .filter(range -> read.contains(range.partition().topic()))
+                .collect(Collectors.toMap(Range::partition, range -> range));
+        boolean uuids = tables.stream().allMatch(MappedTable::hasUuids);
+        log.read(
+                byPartition.values().stream()
+                        .map(range -> range.from(search.start().applyAsLong(range)))
+                        .toList(),
+                batch -> {
+                    if (!batch.isEmpty()) {
+                        TopicPartition partition = new TopicPartition(
+                                batch.get(0).topic(), batch.get(0).partition());
+                        List<ConsumerRecord<byte[], byte[]>> records =
+                                observer.accept(Objects.requireNonNull(byPartition.get(partition)), batch);
+                        comparison.addRecords(
+                                records.stream().filter(this::isWanted).toList(), Long.MAX_VALUE, uuids);
+                    }
+                });
         return ranges;
     }
 
-    /** Streams the findings of {@link #run}. */
-    public void report(FindingSink receiver) {
+    /** Passes the findings to {@code receiver}. It can be repeated, with the same result. */
+    public Result evaluate(Set<String> untraceable, FindingSink receiver) {
         sink = receiver;
-        comparison.evaluate(CONFIRMED, lanes());
+        Comparison.Result result = comparison.evaluate(CONFIRMED, untraceable);
+        // A custom transform may copy an event on purpose.
+        boolean exact = comparison.routes().stream()
+                .allMatch(route -> route.exact() || route.topics().isEmpty());
+        return new Result(
+                result.tally().committed(), exact ? result.tally().count(Kind.DUPLICATED) : 0, result.absences());
     }
 
     @Override
@@ -177,90 +165,15 @@ public final class WindowComparison implements AutoCloseable {
         comparison.close();
     }
 
-    private void take(Finding finding, String id, Optional<FindingSink.Place> place) {
-        sink.take(finding, id, place);
+    private Map<String, TopicCleanup> cleanup() {
+        if (cleanup.isEmpty()) {
+            cleanup = Optional.of(TopicCleanup.read(log, read, search, tables));
+        }
+        return cleanup.get();
     }
 
-    private void readRows(Connection connection, Rows rows, LongFunction<WindowRetention> byTime) throws SQLException {
-        MappedTable table = rows.table();
-        // Keep row_security on if a policy shows all rows, because turning it off makes every policy an error.
-        boolean openPolicy = RowSecurity.find(
-                        connection, table.id().schema(), table.id().name(), "", null)
-                .stream()
-                .anyMatch(found -> !found.hidesRows());
-        Sql.execute(connection, "SET LOCAL row_security = " + openPolicy);
-        Map<String, Route> routes = new HashMap<>();
-        String query = new OutboxColumns(table, false, false)
-                .query(
-                        new OrderSource.None(),
-                        new RowSelection(rows.routed(), rows.selected(), Optional.empty(), List.of()));
-        Sql.forEach(connection, query, row -> {
-            Route route = routes.computeIfAbsent(
-                    Objects.requireNonNullElse(row.getString(2), ""), type -> route(table, type));
-            wanted.set(hash(HeaderText.unwrap(Objects.requireNonNullElse(row.getString(1), ""))));
-            oldestMicros = Math.min(oldestMicros, row.getLong(4));
-            WindowRetention retention = byTime.apply(row.getLong(4));
-            Optional<String> doubt = row.getBoolean(7)
-                    ? route.doubt()
-                    : Optional.of("the connector's transforms or filters have changed");
-            comparison.addRow(
-                    table, row, true, doubt.map(retention::doubted).orElseGet(() -> retention.of(route.topics())));
-        });
-        routes.values().forEach(route -> destinations.addAll(route.topics()));
-    }
-
-    private Route route(MappedTable table, String type) {
-        TransformChain chain = options.tables().pipeline().chain();
-        Optional<Destination> destination = chain.events(table.router(), type);
-        return new Route(
-                destination.map(Destination::topics).orElse(Set.of()),
-                destination
-                        .flatMap(Destination::opaque)
-                        .or(chain.changes(table.router(), table.id())::opaque)
-                        .map(
-                                "transform %1$s may drop or reroute events (if it never does, set transforms.%1$s.outbox.neutral=true)"
-                                        ::formatted));
-    }
-
-    private void readRecords(List<MappedTable> tables, ToLongFunction<Range> start, Observer observer)
-            throws SQLException {
-        boolean uuids = tables.stream().allMatch(MappedTable::hasUuids);
-        boolean all = readsAllTopics(options.topics(), tables);
-        destinations.addAll(options.topics().deadLetters());
-        List<TopicPartition> lanes = lanes();
-        List<Range> unread = ranges.stream()
-                .filter(range -> all
-                        || Destination.matches(destinations, range.partition().topic()))
-                .map(range -> range.from(start.applyAsLong(range)))
-                .toList();
-        log.read(unread, batch -> {
-            if (batch.isEmpty()) {
-                return;
-            }
-            int lane = lanes.indexOf(
-                    new TopicPartition(batch.get(0).topic(), batch.get(0).partition()));
-            for (ConsumerRecord<byte[], byte[]> record : observer.accept(ranges.get(lane), batch)) {
-                if (wanted.get(
-                        hash(HeaderText.of(record.headers(), HeaderText.ID).orElse("")))) {
-                    comparison.addRecord(record, new Position(lane, record.offset()), false, uuids);
-                }
-            }
-        });
-    }
-
-    private List<TopicPartition> lanes() {
-        return ranges.stream().map(Range::partition).toList();
-    }
-
-    private static Set<TopicPartition> trimmed(List<Range> ranges, ToLongFunction<Range> start) {
-        return ranges.stream()
-                .filter(range -> range.start() > start.applyAsLong(range))
-                .map(Range::partition)
-                .collect(Collectors.toSet());
-    }
-
-    private static Instant time(long micros) {
-        return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+    private boolean isWanted(ConsumerRecord<?, ?> record) {
+        return wanted.get(hash(HeaderText.of(record.headers(), HeaderText.ID).orElse("")));
     }
 
     /** UUIDs match in either case. */

@@ -8,6 +8,8 @@ import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Shard;
 
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -41,13 +43,23 @@ public final class AuditStage {
         String detail = Words.count(progress.verified(), "event") + " verified from "
                 + progress.since().truncatedTo(ChronoUnit.SECONDS)
                 + " until " + Words.duration(progress.ageSeconds()) + " ago"
-                + (progress.unverified() > 0 ? "; " + progress.unverified() + " not audited: " + progress.doubt() : "")
+                + (progress.notAuditable() > 0
+                        ? "; " + progress.notAuditable() + " not audited: " + progress.doubt()
+                        : "")
                 + reason(audit, progress).map("; "::concat).orElse("")
-                + (audit.isStalled() ? "; retention keeps later rows" : "");
+                + (audit.isStalled() ? "; retention keeps later rows" : "")
+                + unverified(audit, Shard.of(slot.slot()), connector(slot))
+                        .map(kept -> "; " + kept.problem() + ". " + kept.fix())
+                        .orElse("");
         boolean advancing = progress.ageSeconds() < AuditFacts.STALE_SECONDS && !audit.isBlocked();
         return new Stage(
                 NAME,
-                advancing && progress.verified() > 0 && !progress.doubtful() ? Health.HEALTHY : Health.NOT_MONITORED,
+                advancing
+                                && progress.verified() > 0
+                                && !progress.doubtful()
+                                && audit.unverified().count() == 0
+                        ? Health.HEALTHY
+                        : Health.NOT_MONITORED,
                 detail);
     }
 
@@ -65,15 +77,47 @@ public final class AuditStage {
 
     /** Names the events, the repair, and how to accept their loss. */
     public static String missing(AuditFacts audit, ExpectedSlot slot) {
-        Shard shard = Shard.of(slot.slot());
-        Finding finding = missing(
-                audit,
-                shard,
-                slot.connector().map(ExpectedSlot.ConnectorRef::name).orElse(shard.base()));
+        Finding finding = missing(audit, Shard.of(slot.slot()), connector(slot));
         return finding.problem() + ". " + finding.fix();
     }
 
-    public static Finding missing(AuditFacts audit, Shard shard, String connector) {
+    /** The findings for {@code doctor}. */
+    public static List<Finding> findings(AuditFacts audit, Shard shard, String connector) {
+        List<Finding> findings = new ArrayList<>();
+        if (audit.missing().count() > 0) {
+            findings.add(missing(audit, shard, connector));
+        }
+        unverified(audit, shard, connector).ifPresent(findings::add);
+        audit.progress()
+                .filter(AuditFacts.Progress::doubtful)
+                .ifPresent(progress -> findings.add(new Finding(
+                        "EVENTS_NOT_AUDITABLE",
+                        Finding.Level.INFO,
+                        "slot " + shard.base(),
+                        "the audit cannot tell whether " + Words.count(progress.notAuditable(), "absent event")
+                                + " were delivered: " + progress.doubt(),
+                        "Their rows expire as usual. See docs/how-to/audit-delivery.md.")));
+        return findings;
+    }
+
+    private static Optional<Finding> unverified(AuditFacts audit, Shard shard, String connector) {
+        return Optional.of(audit.unverified())
+                .filter(kept -> kept.count() > 0)
+                .map(kept -> Finding.warning(
+                        "EVENTS_UNVERIFIED",
+                        "slot " + shard.base(),
+                        "retention keeps the rows of " + kept.describe(),
+                        "Review them with outboxctl audit list" + CommandHints.option("--connector", connector)
+                                + ", then replay or accept them."));
+    }
+
+    private static String connector(ExpectedSlot slot) {
+        return slot.connector()
+                .map(ExpectedSlot.ConnectorRef::name)
+                .orElse(Shard.of(slot.slot()).base());
+    }
+
+    private static Finding missing(AuditFacts audit, Shard shard, String connector) {
         String repair = shard.all().stream()
                 .map(each ->
                         shard.isPartial() ? each.connector(Shard.of(connector).base()) : connector)
@@ -83,9 +127,8 @@ public final class AuditStage {
                 "EVENTS_MISSING",
                 "slot " + shard.base(),
                 "Kafka lacks " + audit.missing().describe("event"),
-                "Run " + repair
-                        + " to replay them, or accept the loss with: UPDATE " + audit.table()
-                        + " SET state = 'accepted' WHERE pipeline = '" + shard.base() + "' AND state = 'missing';");
+                "Run " + repair + " to replay them, or accept the loss with outboxctl audit accept --missing"
+                        + CommandHints.option("--connector", connector) + ".");
     }
 
     public static String duplicated(AuditFacts audit) {

@@ -26,12 +26,17 @@ public final class AuditReading {
 
     private static final String PROGRESS = """
             SELECT (SELECT taken_at FROM %2$s WHERE pipeline = s.pipeline ORDER BY before_xid LIMIT 1),
-                extract(epoch FROM now() - taken_at), verified, unverified, doubt, doubted_at > now() - interval '1 hour'
+                extract(epoch FROM now() - taken_at), verified, unverified, unverified - %3$s, doubt, doubted_at > now() - interval '1 hour'
             FROM %1$s s JOIN %2$s m USING (pipeline) WHERE pipeline = ? AND m.xmin = written_xid ORDER BY before_xid DESC LIMIT 1""";
 
     private static final String OBSTACLE = """
             SELECT CASE WHEN checked_at < now() - interval '5 minutes' THEN 'no round has ended recently; see the log of the monitor' ELSE obstacle END
             FROM %s WHERE pipeline = ?""";
+
+    private static final String UNVERIFIED = """
+            SELECT count(*), coalesce(to_char(min(created_at) AT TIME ZONE 'UTC', '" created from "YYYY-MM-DD"T"HH24:MI:SS"Z"')
+                || to_char(max(created_at) AT TIME ZONE 'UTC', '" to "YYYY-MM-DD"T"HH24:MI:SS"Z"'), ''), (array_agg(DISTINCT reason))[:3]
+            FROM (SELECT created_at, coalesce(reason, '') AS reason %s LIMIT %s) AS found HAVING count(*) > 0""";
 
     private AuditReading() {}
 
@@ -87,40 +92,51 @@ public final class AuditReading {
         }
         String pipeline = Shard.of(slot).base();
         String state = Sql.related(home.get(), "audit_state").sql();
-        String events = Sql.related(home.get(), "audit_event").sql();
+        AuditFindingsTable findings = AuditFindingsTable.of(connection, home.get(), pipeline);
         // Read the checkpoint before the findings, so that it is never shown without those that were stored with it.
         Optional<AuditFacts.Progress> progress = Sql.first(
                 connection,
-                PROGRESS.formatted(state, Sql.related(home.get(), "audit_mark").sql()),
+                PROGRESS.formatted(
+                        state, Sql.related(home.get(), "audit_mark").sql(), findings.current() ? "listed" : "0"),
                 row -> new AuditFacts.Progress(
                         row.getObject(1, OffsetDateTime.class).toInstant(),
                         Math.max(0, row.getDouble(2)),
                         row.getLong(3),
                         row.getLong(4),
-                        row.getString(5),
-                        row.getBoolean(6)),
+                        row.getLong(5),
+                        row.getString(6),
+                        row.getBoolean(7)),
                 pipeline);
         return new AuditFacts(
                 progress,
                 Sql.texts(connection, OBSTACLE.formatted(state), pipeline).stream()
                         .findFirst()
                         .orElse("no monitor has started an audit (docs/how-to/audit-delivery.md)"),
-                events(connection, events, pipeline, "state = 'missing'"),
-                events(connection, events, pipeline, "state = 'duplicated' AND found_at > now() - interval '1 hour'"),
-                events);
+                events(connection, findings, "state = 'missing'"),
+                events(connection, findings, "state = 'duplicated' AND found_at > now() - interval '1 hour'"),
+                unverified(connection, findings));
     }
 
-    private static AuditFacts.Events events(Connection connection, String table, String pipeline, String condition)
+    private static AuditFacts.Unverified unverified(Connection connection, AuditFindingsTable findings)
             throws SQLException {
-        String first = " FROM " + table + " WHERE pipeline = ? AND " + condition + " ORDER BY found_at LIMIT ";
-        List<String> ids = Sql.texts(connection, "SELECT event_id" + first + 5, pipeline);
+        return Sql.first(
+                        connection,
+                        UNVERIFIED.formatted(findings.from("state = 'unverified'"), AuditFacts.Events.MAX_COUNT),
+                        row -> new AuditFacts.Unverified(row.getLong(1), row.getString(2), List.of((String[])
+                                row.getArray(3).getArray())))
+                .orElse(AuditFacts.Unverified.NONE);
+    }
+
+    private static AuditFacts.Events events(Connection connection, AuditFindingsTable findings, String condition)
+            throws SQLException {
+        String first = findings.from(condition) + " ORDER BY found_at LIMIT ";
+        List<String> ids = Sql.texts(connection, "SELECT event_id" + first + 5);
         return ids.isEmpty()
                 ? AuditFacts.Events.NONE
                 : new AuditFacts.Events(
                         Sql.number(
                                 connection,
-                                "SELECT count(*) FROM (SELECT" + first + AuditFacts.Events.MAX_COUNT + ") AS found",
-                                pipeline),
+                                "SELECT count(*) FROM (SELECT" + first + AuditFacts.Events.MAX_COUNT + ") AS found"),
                         ids);
     }
 }

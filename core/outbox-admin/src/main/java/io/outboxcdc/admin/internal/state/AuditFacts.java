@@ -10,10 +10,9 @@ import java.util.Optional;
  * @param progress empty before the first checkpoint
  * @param obstacle why the audit is not advancing, or empty text
  * @param duplicated found in the last hour
- * @param table the table that lists the events, as SQL
  */
 public record AuditFacts(
-        Optional<Progress> progress, String obstacle, Events missing, Events duplicated, String table) {
+        Optional<Progress> progress, String obstacle, Events missing, Events duplicated, Unverified unverified) {
 
     /** The prefix of an {@code obstacle} that describes a normal wait rather than a failure. */
     public static final String WAITING = "waiting for ";
@@ -33,11 +32,19 @@ public record AuditFacts(
      * The rows written from {@code since} up to the last checkpoint were compared with Kafka.
      *
      * @param ageSeconds of that checkpoint, by the database's clock
-     * @param doubt the latest reason for {@code unverified} events
+     * @param unverified all events that were neither found nor missing
+     * @param notAuditable those among them that the set-up hides
+     * @param doubt the latest reason for these
      * @param doubtful whether that applied in the last hour
      */
     public record Progress(
-            Instant since, double ageSeconds, long verified, long unverified, String doubt, boolean doubtful) {}
+            Instant since,
+            double ageSeconds,
+            long verified,
+            long unverified,
+            long notAuditable,
+            String doubt,
+            boolean doubtful) {}
 
     /** A count up to {@link #MAX_COUNT}, and the first few ids. */
     public record Events(long count, List<String> ids) {
@@ -48,6 +55,22 @@ public record AuditFacts(
             return (count >= MAX_COUNT ? "at least " : "") + Words.count(count, noun) + " ("
                     + String.join(", ", ids).replaceAll("[\\p{Cc}\\p{Cf}]", "?")
                     + (count > ids.size() ? ", ...)" : ")");
+        }
+    }
+
+    /**
+     * The events whose rows are kept because a one-off change may explain their absence.
+     *
+     * @param count at most {@link Events#MAX_COUNT}
+     * @param period when they were created, as text; empty if that is unknown
+     */
+    public record Unverified(long count, String period, List<String> reasons) {
+
+        public static final Unverified NONE = new Unverified(0, "", List.of());
+
+        public String describe() {
+            return (count >= Events.MAX_COUNT ? "at least " : "") + Words.count(count, "unverified event") + period
+                    + " (" + String.join("; ", reasons) + ")";
         }
     }
 
@@ -62,6 +85,6 @@ public record AuditFacts(
     }
 
     public static AuditFacts notAudited(String reason) {
-        return new AuditFacts(Optional.empty(), reason, Events.NONE, Events.NONE, "");
+        return new AuditFacts(Optional.empty(), reason, Events.NONE, Events.NONE, Unverified.NONE);
     }
 }

@@ -3,6 +3,7 @@ package io.outboxcdc.admin.internal.health;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.AuditFacts.Events;
 import io.outboxcdc.admin.internal.state.AuditFacts.Progress;
+import io.outboxcdc.admin.internal.state.AuditFacts.Unverified;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,9 +35,12 @@ class AuditStageTest {
         "20, 0, false, '', NOT_MONITORED"
     })
     void onlyRecentProofIsHealthy(double age, long verified, boolean doubtful, String obstacle, Health health) {
-        Progress progress = new Progress(Instant.EPOCH, age, verified, 0, "", doubtful);
+        Progress progress = new Progress(Instant.EPOCH, age, verified, 0, 0, "", doubtful);
 
-        assertThat(AuditStage.of(new AuditFacts(Optional.of(progress), obstacle, Events.NONE, Events.NONE, ""), SLOT)
+        assertThat(AuditStage.of(
+                                new AuditFacts(
+                                        Optional.of(progress), obstacle, Events.NONE, Events.NONE, Unverified.NONE),
+                                SLOT)
                         .health())
                 .isEqualTo(health);
     }
@@ -44,9 +48,10 @@ class AuditStageTest {
     @ParameterizedTest
     @CsvSource({"900, 5, catching up", "20, 0, no committed event"})
     void aStageThatIsNotMonitoredSaysWhyEvenWithoutAnObstacle(double age, long verified, String reason) {
-        Progress progress = new Progress(Instant.EPOCH, age, verified, 0, "", false);
+        Progress progress = new Progress(Instant.EPOCH, age, verified, 0, 0, "", false);
 
-        Stage stage = AuditStage.of(new AuditFacts(Optional.of(progress), "", Events.NONE, Events.NONE, ""), SLOT);
+        Stage stage = AuditStage.of(
+                new AuditFacts(Optional.of(progress), "", Events.NONE, Events.NONE, Unverified.NONE), SLOT);
 
         assertThat(stage.health()).isEqualTo(Health.NOT_MONITORED);
         assertThat(stage.detail()).contains(reason);
@@ -56,13 +61,15 @@ class AuditStageTest {
     void aLossOutlastsTheAuditAndNamesItsOwnPipeline() {
         Events missing = new Events(7, List.of("a\u001b[2J", "b"));
 
-        Stage stage = AuditStage.of(
-                new AuditFacts(Optional.empty(), "stopped", missing, Events.NONE, "billing.outbox_audit_event"), SLOT);
+        Stage stage =
+                AuditStage.of(new AuditFacts(Optional.empty(), "stopped", missing, Events.NONE, Unverified.NONE), SLOT);
 
         assertThat(stage.health()).isEqualTo(Health.FAILING);
         assertThat(CommandHints.of(SLOT).complete(stage.detail()))
-                .containsOnlyOnce("--connector 'billing events'")
-                .contains("a?[2J, b", "UPDATE billing.outbox_audit_event", "pipeline = 'billing_outbox'");
+                .contains(
+                        "a?[2J, b",
+                        "slot recover --connector 'billing events' to",
+                        "audit accept --missing --connector 'billing events'.");
     }
 
     @ParameterizedTest
@@ -73,9 +80,10 @@ class AuditStageTest {
         "90000, waiting for slot outbox, true"
     })
     void aFailureStallsTheAuditSoonerThanAWait(double age, String obstacle, boolean stalled) {
-        Progress progress = new Progress(Instant.EPOCH, age, 1, 0, "", false);
+        Progress progress = new Progress(Instant.EPOCH, age, 1, 0, 0, "", false);
 
-        assertThat(new AuditFacts(Optional.of(progress), obstacle, Events.NONE, Events.NONE, "").isStalled())
+        assertThat(new AuditFacts(Optional.of(progress), obstacle, Events.NONE, Events.NONE, Unverified.NONE)
+                        .isStalled())
                 .isEqualTo(stalled);
         assertThat(AuditFacts.notAudited(obstacle).isStalled()).isFalse();
     }

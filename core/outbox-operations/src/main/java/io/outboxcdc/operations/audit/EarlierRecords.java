@@ -1,9 +1,10 @@
 package io.outboxcdc.operations.audit;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.operations.checkpoint.LogPositions;
 import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -13,45 +14,48 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
- * Finds records that have an audited row's id but do not prove its delivery: a record from before the row's replay, the record of
- * another row with that id, or an earlier dead letter. A recovery applies the same rules, so it replays the rows that are then
- * missing. Any other earlier record counts as delivery, since an UPDATE also gives a row a new transaction id, and consumers
- * treat equal ids as one event.
+ * Finds records from before a window that have a row's id but do not prove its delivery: the record of another row with that id,
+ * or an earlier dead letter. Any other earlier record counts as delivery, since an UPDATE also gives a row a new transaction id,
+ * and consumers treat equal ids as one event.
  */
-final class SupersededRecords {
+final class EarlierRecords {
 
     /** {@code created} is whether the row's time shows an insertion in this window. */
-    private record Row(int replays, boolean created, boolean sharesId) {}
+    private record Row(boolean created, boolean sharesId) {}
 
     private static final int FILTER_BITS = 1 << 20;
 
     private final Connection connection;
     private final EventTopics topics;
-    private final Map<MappedTable, String> queries = new HashMap<>();
+    /** The records of rows that were created in the window follow these positions. */
+    private final LogPositions start;
+    /** The records of all the window's rows, including backdated ones, follow these positions. */
+    private final LogPositions first;
 
-    /** Hashes of the replayed and shared ids, so that other records need no lookup. */
+    private final Map<MappedTable, String> queries = new HashMap<>();
+    /** Hashes of the shared ids, so that other records need no lookup. */
     private final BitSet suspects = new BitSet();
 
-    private long uncertain;
+    private final Set<String> untraceable = new HashSet<>();
 
     /** Only an {@code exhaustive} search reads the records of earlier rows. */
-    SupersededRecords(Connection connection, AuditScope scope, EventTopics topics, Window window, boolean exhaustive)
+    EarlierRecords(AuditStore store, AuditScope scope, EventTopics topics, Window window, boolean exhaustive)
             throws SQLException {
-        this.connection = connection;
+        this.connection = store.connection();
         this.topics = topics;
-        for (MappedTable table : scope.tables()) {
-            String replays = WindowReplays.of(connection, table, window);
-            if (!exhaustive && replays.equals(WindowReplays.NONE)) {
-                continue;
-            }
+        this.start = exhaustive ? store.starts(window.start()) : LogPositions.NONE;
+        this.first = exhaustive ? store.starts(window.first()) : LogPositions.NONE;
+        for (MappedTable table : exhaustive ? scope.tables() : List.<MappedTable>of()) {
             String created = "false";
             String sharesId = "false";
-            if (exhaustive && scope.hasServerTimes()) {
+            if (scope.hasServerTimes()) {
                 String time = table.time().orElseThrow();
                 created = time + " BETWEEN " + Sql.timestamp(window.start().time()) + " AND now()";
                 // Without an index, the lookup would scan the table for each row.
@@ -60,65 +64,52 @@ final class SupersededRecords {
                             .formatted(created, table.id().sql(), table.sql(ColumnRole.ID), time);
                 }
             }
-            String query = "SELECT %s, %s, %s, %s FROM %s AS audited WHERE %s AND "
-                    .formatted(
-                            table.idText(),
-                            replays,
-                            created,
-                            sharesId,
-                            table.id().sql(),
-                            window.rows(table, 0).selected());
+            String query = "SELECT %s, %s, %s FROM %s AS audited WHERE %s AND "
+                    .formatted(table.idText(), created, sharesId, table.id().sql(), window.rows(table));
             queries.put(table, query);
-            connection.setAutoCommit(false);
-            Sql.execute(connection, "SET LOCAL lock_timeout = '5s'; SET LOCAL jit = off");
+            store.beginScan();
             Sql.forEach(
                     connection,
-                    query + "(" + replays + " > 0 OR " + sharesId + ")",
+                    query + sharesId,
                     row -> suspects.set(hash(Objects.requireNonNullElse(row.getString(1), ""))));
             connection.setAutoCommit(true);
         }
     }
 
-    /**
-     * Returns the batch without its superseded records.
-     *
-     * @param start the records of rows that were created in the window are at or after this offset
-     * @param first the records of all the window's rows, including backdated ones, are at or after this offset
-     */
-    List<ConsumerRecord<byte[], byte[]>> removeFrom(List<ConsumerRecord<byte[], byte[]>> batch, long start, long first)
+    /** Returns a partition's batch without those records. */
+    List<ConsumerRecord<byte[], byte[]>> removeFrom(Range partition, List<ConsumerRecord<byte[], byte[]>> batch)
             throws SQLException {
         if (queries.isEmpty()) {
             return batch;
         }
         Map<String, Row> rows = rows(batch.stream()
                 .filter(record -> topics.isDeadLetter(record) || suspects.get(hash(id(record))))
-                .map(SupersededRecords::id)
+                .map(EarlierRecords::id)
                 .filter(id -> id.indexOf(0) < 0)
                 .toList());
         List<ConsumerRecord<byte[], byte[]>> current = new ArrayList<>();
         for (ConsumerRecord<byte[], byte[]> record : batch) {
             Row row = rows.get(id(record));
-            if (row == null || !supersedes(row, record, start)) {
-                current.add(record);
-                uncertain += row != null && topics.isDeadLetter(record) && record.offset() < first ? 1 : 0;
+            boolean letter = topics.isDeadLetter(record);
+            boolean earlier = row != null && record.offset() < start.afterLastRecord(partition);
+            if (row != null && earlier && (letter ? row.created() : row.sharesId())) {
+                continue;
+            }
+            current.add(record);
+            if (letter && earlier && record.offset() < first.afterLastRecord(partition)) {
+                untraceable.add(id(record));
+            } else if (letter) {
+                untraceable.remove(id(record));
             }
         }
         return current;
     }
 
-    /** The number of earlier dead letters whose row may have been either updated, or reinserted with its old time. */
-    long uncertain() {
-        return uncertain;
+    /** The ids with only earlier dead letters, whose rows may have been either updated, or reinserted with their old time. */
+    Set<String> untraceable() {
+        return untraceable;
     }
 
-    private boolean supersedes(Row row, ConsumerRecord<?, ?> record, long start) {
-        boolean earlier = record.offset() < start;
-        return topics.isDeadLetter(record)
-                ? earlier && row.created()
-                : (earlier && row.sharesId()) || ReplayCount.of(record) < row.replays();
-    }
-
-    /** Looks up the rows by id. If several share an id, it takes the least replayed one, whose record must count too. */
     private Map<String, Row> rows(List<String> ids) throws SQLException {
         Map<String, Row> rows = new HashMap<>();
         if (!ids.isEmpty()) {
@@ -128,11 +119,9 @@ final class SupersededRecords {
                         query.getValue() + query.getKey().idIn(ids),
                         row -> rows.merge(
                                 row.getString(1),
-                                new Row(row.getInt(2), row.getBoolean(3), row.getBoolean(4)),
-                                (one, other) -> new Row(
-                                        Math.min(one.replays(), other.replays()),
-                                        one.created() && other.created(),
-                                        one.sharesId() && other.sharesId())));
+                                new Row(row.getBoolean(2), row.getBoolean(3)),
+                                (one, other) ->
+                                        new Row(one.created() && other.created(), one.sharesId() && other.sharesId())));
             }
         }
         return rows;

@@ -1,0 +1,115 @@
+package io.outboxcdc.cli.audit;
+
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.PipelineArguments;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.audit.OpenFindings;
+import io.outboxcdc.operations.table.OutboxTables;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/** The selection and the summary that both audit commands share. */
+@Command(exitCodeListHeading = "Exit codes:%n")
+abstract class FindingsCommand implements Callable<Integer> {
+
+    @Mixin
+    CommandOutput output = new CommandOutput();
+
+    @Parameters(paramLabel = "ID", description = "Select only these events.")
+    private List<String> ids = new ArrayList<>();
+
+    @Option(
+            names = "--missing",
+            description = "Select the events that Kafka lacks without an explanation, or has lost.")
+    private boolean missing;
+
+    @Option(
+            names = "--unverified",
+            description = "Select the events whose absence a purge or a changed route may explain.")
+    private boolean unverified;
+
+    @Mixin
+    private DatabaseArgument database = new DatabaseArgument();
+
+    @Mixin
+    private PipelineArguments pipeline = new PipelineArguments();
+
+    /** Checks the arguments before anything is contacted. */
+    void validate() {}
+
+    abstract int run(OpenFindings findings, List<OpenFindings.Group> groups) throws SQLException;
+
+    @Override
+    public final Integer call() {
+        validate();
+        DatabaseAddress address = database.address();
+        OutboxTables outbox = OutboxTables.of(pipeline.read());
+        List<String> states = Stream.of(missing ? "missing" : "", unverified ? "unverified" : "")
+                .filter(state -> !state.isEmpty())
+                .toList();
+        try (Connection connection = address.connect()) {
+            OpenFindings findings = new OpenFindings(connection, outbox, outbox.slot(), states, ids);
+            if (!findings.isAudited()) {
+                throw new CommandFailure("No monitor has audited pipeline " + findings.pipeline()
+                        + " in this database. Check --connector, or enable the audit: docs/how-to/audit-delivery.md.");
+            }
+            List<OpenFindings.Group> groups = findings.groups();
+            report(findings.pipeline(), groups);
+            return run(findings, groups);
+        } catch (SQLException e) {
+            throw new OperationException(
+                    address, e, "Use the monitor's login, or a member of the role that owns the outbox.");
+        }
+    }
+
+    boolean selectsAll() {
+        return ids.isEmpty() && !missing && !unverified;
+    }
+
+    static long count(List<OpenFindings.Group> groups, String state) {
+        return groups.stream()
+                .filter(group -> group.state().equals(state))
+                .mapToLong(OpenFindings.Group::events)
+                .sum();
+    }
+
+    private void report(String name, List<OpenFindings.Group> groups) {
+        output.put("pipeline", name);
+        output.put("missing", count(groups, "missing"));
+        output.put("unverified", count(groups, "unverified"));
+        output.put("groups", groups.stream().map(FindingsCommand::json).toList());
+        output.say("Pipeline %s: %s missing and %s unverified events%s."
+                .formatted(
+                        name, count(groups, "missing"), count(groups, "unverified"), selectsAll() ? "" : " selected"));
+        for (OpenFindings.Group group : groups) {
+            output.say("  " + group.events() + " " + group.state()
+                    + (group.aggregateType().isEmpty() ? "" : " of type " + group.aggregateType())
+                    + (group.from().isEmpty() ? "" : ", created from " + group.from() + " to " + group.until())
+                    + (group.reason().isEmpty() ? "" : ": " + group.reason()));
+        }
+    }
+
+    private static Map<String, Object> json(OpenFindings.Group group) {
+        return new TreeMap<>(Map.of(
+                "state", group.state(),
+                "reason", group.reason(),
+                "aggregate_type", group.aggregateType(),
+                "events", group.events(),
+                "created_from", group.from(),
+                "created_until", group.until()));
+    }
+}

@@ -1,0 +1,54 @@
+package io.outboxcdc.cli.audit;
+
+import io.outboxcdc.cli.console.ListLimit;
+import io.outboxcdc.operations.audit.OpenFindings;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Lists the audit's open findings. */
+@Command(
+        name = "list",
+        description =
+                "Lists the missing and unverified events. Retention keeps their rows until they arrive or are accepted.",
+        footer = {"Example:", "  outboxctl audit list --unverified"},
+        exitCodeList = {"0:listed", "1:failed", "2:invalid arguments"})
+final class ListFindingsCommand extends FindingsCommand {
+
+    @Mixin
+    private ListLimit limit = new ListLimit();
+
+    @Override
+    int run(OpenFindings findings, List<OpenFindings.Group> groups) throws SQLException {
+        List<OpenFindings.Event> events = findings.events(limit.value());
+        output.put(
+                "events",
+                events.stream()
+                        .map(event -> new TreeMap<>(Map.of(
+                                "id", event.id(),
+                                "state", event.state(),
+                                "aggregate_type", event.aggregateType(),
+                                "created_at", event.created())))
+                        .toList());
+        limit.print(
+                output,
+                events.stream()
+                        .map(event -> "%s  %-10s  %s  %s"
+                                .formatted(event.id(), event.state(), event.created(), event.aggregateType()))
+                        .toList(),
+                count(groups, "missing") + count(groups, "unverified"));
+        if (count(groups, "missing") > 0) {
+            output.say(
+                    "To replay the missing events, run outboxctl slot recover. To give them up, run outboxctl audit accept --missing.");
+        }
+        if (count(groups, "unverified") > 0) {
+            output.say(
+                    "If consumers have the unverified events, run outboxctl audit accept --unverified. Otherwise run outboxctl replay with their ids or times.");
+        }
+        return output.finish("listed", 0);
+    }
+}

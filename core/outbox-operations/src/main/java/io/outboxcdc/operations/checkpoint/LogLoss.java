@@ -1,0 +1,76 @@
+package io.outboxcdc.operations.checkpoint;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.kafka.TopicScanner.Range;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.table.Transactions;
+import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.topic.TopicLog;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The partitions that have lost records which the audit had read, through a deleted topic or a truncated log. It says nothing
+ * about other partitions.
+ *
+ * @param lost their positions at the last checkpoint
+ * @param since the last checkpoint at which they are intact; rows of transactions from it up to {@code until} are affected
+ * @param starts their positions at that checkpoint, as are {@code ends}
+ */
+public record LogLoss(LogPositions lost, long since, long until, LogPositions starts, LogPositions ends) {
+
+    public static final LogLoss NONE = new LogLoss(LogPositions.NONE, 0, 0, LogPositions.NONE, LogPositions.NONE);
+
+    /** Compares Kafka with the checkpoints of the audit that is stored beside {@code home}. */
+    public static LogLoss find(Connection connection, TableId home, String pipeline, TopicLog log, EventTopics topics)
+            throws SQLException, InterruptedException {
+        List<Long> newestFirst = Sql.list(
+                connection,
+                "SELECT before_xid FROM " + Sql.related(home, "audit_mark").sql()
+                        + " WHERE pipeline = ? AND xmin = written_xid ORDER BY 1 DESC",
+                row -> row.getLong(1),
+                pipeline);
+        if (newestFirst.isEmpty()) {
+            return NONE;
+        }
+        long last = newestFirst.get(0);
+        // Read the checkpoint first, so that the ranges are not older than it.
+        LogPositions latest = positions(connection, home, pipeline, "ends", last);
+        List<Range> ranges = log.ranges(topics);
+        LogPositions lost = latest.lostIn(log, ranges, topics, Set.of());
+        if (lost.isEmpty()) {
+            return NONE;
+        }
+        for (long xid : newestFirst.subList(1, newestFirst.size())) {
+            LogPositions ends =
+                    positions(connection, home, pipeline, "ends", xid).within(lost);
+            if (ends.holdIn(log, ranges, topics)) {
+                LogPositions starts = positions(connection, home, pipeline, "starts", xid);
+                return new LogLoss(lost, Math.max(xid, last - Transactions.MAX_AGE), last, starts.within(lost), ends);
+            }
+        }
+        long first = Math.max(newestFirst.get(newestFirst.size() - 1), last - Transactions.MAX_AGE);
+        return new LogLoss(lost, first, last, LogPositions.NONE, LogPositions.NONE);
+    }
+
+    /** Reads the column {@code starts} or {@code ends} of a checkpoint. */
+    public static LogPositions positions(Connection connection, TableId home, String pipeline, String column, long xid)
+            throws SQLException {
+        return Sql.first(
+                        connection,
+                        "SELECT " + column + " FROM "
+                                + Sql.related(home, "audit_mark").sql() + " WHERE pipeline = ? AND before_xid = ?",
+                        row -> LogPositions.parse(row.getString(1)),
+                        pipeline,
+                        xid)
+                .orElseThrow(() -> new OperationException("a monitor has replaced the audit's checkpoint; retry"));
+    }
+
+    public boolean isEmpty() {
+        return lost.isEmpty();
+    }
+}

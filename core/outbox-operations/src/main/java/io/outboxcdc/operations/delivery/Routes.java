@@ -1,0 +1,154 @@
+package io.outboxcdc.operations.delivery;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.Destination;
+import io.outboxcdc.admin.model.Router;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.admin.model.TransformChain;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.topic.EventTopics;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Derives each aggregate type's {@link Route} from the connector's configuration and the visible topics. Not thread-safe. */
+public final class Routes {
+
+    /** Bounds the requests for a table with arbitrary aggregate types. */
+    private static final int MAX_TOPICS_ASKED = 1000;
+
+    private static final String TOPIC_NAME = "[\\w.*-]{1,249}";
+
+    private final OutboxTables tables;
+    private final TransformChain chain;
+    private final EventTopics searched;
+    private final Set<String> existing;
+    private final Predicate<String> hidden;
+    private final Map<TableId, Map<String, Route>> known = new HashMap<>();
+    private final Map<String, Boolean> asked = new HashMap<>();
+
+    /** {@code hidden} tells whether ACLs hide a topic that is not among the {@code existing} ones. */
+    public Routes(OutboxTables tables, EventTopics searched, Set<String> existing, Predicate<String> hidden) {
+        this.tables = tables;
+        this.chain = tables.pipeline().chain();
+        this.searched = searched;
+        this.existing = existing;
+        this.hidden = hidden;
+    }
+
+    public Route of(MappedTable table, String type) {
+        return known.computeIfAbsent(table.id(), first -> new HashMap<>())
+                .computeIfAbsent(type, first -> route(table, type));
+    }
+
+    /** Why dead letters may be absent from the searched topics. Any absent row could then be one. */
+    public Optional<String> letterDoubt() {
+        return chain.deadLetterDoubt(existing)
+                .or(() -> searched.deadLetters().stream()
+                        .flatMap(topic -> unsearched(topic).stream())
+                        .findFirst());
+    }
+
+    /** Whether ACLs hide a topic. */
+    public boolean isHidden(String topic) {
+        return !existing.contains(topic)
+                && !topic.contains("*")
+                && (asked.size() < MAX_TOPICS_ASKED || asked.containsKey(topic))
+                && asked.computeIfAbsent(topic, hidden::test);
+    }
+
+    /**
+     * Fills the temporary table {@code route} for the aggregate types of each table's query, and returns their routes. Its
+     * {@code target} is the table's index. A type that cannot be published has no row.
+     */
+    public List<Route> load(Connection connection, List<MappedTable> outboxes, Function<MappedTable, String> types)
+            throws SQLException {
+        Sql.execute(
+                connection,
+                "DROP TABLE IF EXISTS pg_temp.route; CREATE TEMPORARY TABLE route (target int, aggregate_type text, topics text[])");
+        List<Route> routes = new ArrayList<>();
+        for (MappedTable table : outboxes) {
+            for (String type : Sql.texts(connection, types.apply(table))) {
+                Route route = of(table, type);
+                routes.add(route);
+                if (!route.topics().isEmpty()) {
+                    Sql.execute(
+                            connection,
+                            "INSERT INTO route VALUES (?, ?, CASE WHEN ? THEN ?::text[] END)",
+                            outboxes.indexOf(table),
+                            type,
+                            route.exact(),
+                            existing.stream().filter(route::expects).toArray(String[]::new));
+                }
+            }
+        }
+        Sql.execute(connection, "ANALYZE route");
+        return routes;
+    }
+
+    /** {@link Route#accepts} as an SQL condition on a row of the table that {@link #load} fills. */
+    public static String accepts(String topic) {
+        return "(route.topics IS NULL OR " + topic + " = ANY (route.topics))";
+    }
+
+    private Route route(MappedTable table, String type) {
+        Router router = table.router();
+        if (Stream.of("route.topic.regex", "route.topic.replacement").anyMatch(router.options()::isReference)) {
+            return new Route(type, Set.of("*"), false, Map.of());
+        }
+        Optional<Destination> found = chain.events(router, type)
+                .filter(each -> !type.isBlank() && each.topics().stream().allMatch(name -> name.matches(TOPIC_NAME)));
+        if (found.isEmpty()) {
+            // An earlier configuration may have accepted the type.
+            return new Route(type, Set.of(), false, Map.of());
+        }
+        Destination destination = found.get();
+        Destination changes = chain.changes(router, table.id());
+        Optional<String> opaque = destination.opaque().or(changes::opaque);
+        Map<Fact, String> facts = new EnumMap<>(Fact.class);
+        destination.droppedBy().ifPresent(alias -> facts.put(Fact.FILTERED, alias));
+        destination
+                .filter()
+                .or(changes::filter)
+                .map("transform %s may drop events"::formatted)
+                .or(() -> destination.idRemover().map("transform %s removes the id header"::formatted))
+                .or(() -> opaque.map(
+                        "transform %1$s may drop or reroute events (if it never does, set transforms.%1$s.outbox.neutral=true)"
+                                ::formatted))
+                .ifPresent(reason -> facts.put(Fact.MAY_BE_DROPPED, reason));
+        destination.topics().stream()
+                .flatMap(topic -> unsearched(topic).stream())
+                .findFirst()
+                .ifPresent(reason -> facts.put(Fact.NOT_SEARCHED, reason));
+        return new Route(type, destination.topics(), opaque.isEmpty() && !isOverridden(destination), facts);
+    }
+
+    /** Whether the searched topics were named by hand, or by default, and show that the configuration is not the one in use. */
+    private boolean isOverridden(Destination destination) {
+        if (searched.origin() != EventTopics.Origin.GIVEN) {
+            return false;
+        }
+        return (tables.connector().isEmpty() && !searched.events().pattern().equals(EventTopics.SHIPPED_EVENTS))
+                || existing.stream()
+                        .noneMatch(
+                                topic -> Destination.matches(destination.topics(), topic) && searched.contains(topic));
+    }
+
+    private Optional<String> unsearched(String topic) {
+        if (!searched.contains(topic)) {
+            return tables.connector().filter(any -> existing.contains(topic)).map(any -> "--topics excludes " + topic);
+        }
+        return isHidden(topic) ? Optional.of("ACLs hide topic " + topic) : Optional.empty();
+    }
+}

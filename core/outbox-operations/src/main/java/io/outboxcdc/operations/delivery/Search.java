@@ -1,0 +1,21 @@
+package io.outboxcdc.operations.delivery;
+
+import io.outboxcdc.admin.kafka.TopicScanner.Range;
+
+import java.time.Instant;
+import java.util.function.ToLongFunction;
+
+/**
+ * Where records are expected. Whatever Kafka has removed before these offsets explains no absence.
+ *
+ * @param start each partition's first offset to read
+ * @param recentStart the records of rows that were created after {@code recent} follow this offset
+ */
+public record Search(ToLongFunction<Range> start, Instant recent, ToLongFunction<Range> recentStart) {
+
+    public static final Search ALL = from(range -> 0);
+
+    public static Search from(ToLongFunction<Range> start) {
+        return new Search(start, Instant.MAX, start);
+    }
+}

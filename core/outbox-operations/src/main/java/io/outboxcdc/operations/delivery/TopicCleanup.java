@@ -1,0 +1,116 @@
+package io.outboxcdc.operations.delivery;
+
+import io.outboxcdc.admin.kafka.TopicScanner.Range;
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.topic.TopicLog;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What Kafka may have removed from a topic. It is read from the log itself: today's {@code retention.ms} says nothing about a purge,
+ * or about yesterday's setting.
+ *
+ * @param removedUntil rows that were created up to this time may have had records before the log's start
+ */
+public record TopicCleanup(Compaction compaction, Optional<Instant> removedUntil) {
+
+    public static final TopicCleanup NONE = new TopicCleanup(Compaction.OFF, Optional.empty());
+
+    /** The tolerated difference between the clocks of the database and the workers. */
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
+    /** Whether a topic is compacted, which is unknown without the DESCRIBE_CONFIGS ACL. */
+    public enum Compaction {
+        OFF,
+        UNKNOWN,
+        ON
+    }
+
+    /** Reads the cleanup of these topics, as it affects a search for the rows of these tables. */
+    public static Map<String, TopicCleanup> read(
+            TopicLog log, Set<String> topics, Search search, List<MappedTable> tables) {
+        List<Range> ranges;
+        Map<String, Config> configs;
+        try {
+            ranges = log.ranges(topics);
+            configs = log.configs(topics);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+        Set<TopicPartition> trimmed = ranges.stream()
+                .filter(range -> range.start() > search.start().applyAsLong(range))
+                .map(Range::partition)
+                .collect(Collectors.toSet());
+        // With a timestamp column, a record's time says nothing about the records before it.
+        Map<TopicPartition, Instant> oldest = tables.stream()
+                        .allMatch(table -> table.find(ColumnRole.TIMESTAMP).isEmpty())
+                ? log.oldest(trimmed)
+                : Map.of();
+        Instant now = Instant.now();
+        Map<String, TopicCleanup> cleanup = new HashMap<>();
+        for (Range range : ranges) {
+            Instant until = oldest.getOrDefault(range.partition(), now).plus(CLOCK_SKEW);
+            if (range.start() <= search.recentStart().applyAsLong(range)) {
+                until = Collections.min(List.of(until, search.recent()));
+            }
+            cleanup.merge(
+                    range.partition().topic(),
+                    new TopicCleanup(
+                            compaction(range, configs),
+                            Optional.of(until.plus(MappedTable.clockMargin(tables)))
+                                    .filter(time -> trimmed.contains(range.partition()))),
+                    TopicCleanup::or);
+        }
+        return cleanup;
+    }
+
+    /** The combined cleanup of the matching topics. */
+    public static TopicCleanup of(Map<String, TopicCleanup> byTopic, Predicate<String> topics) {
+        return byTopic.entrySet().stream()
+                .filter(topic -> topics.test(topic.getKey()))
+                .map(Map.Entry::getValue)
+                .reduce(NONE, TopicCleanup::or);
+    }
+
+    /** The cleanup of a route's topics, or of all that it accepts if none of those exists. */
+    public static TopicCleanup of(Map<String, TopicCleanup> byTopic, Route route) {
+        return byTopic.keySet().stream().anyMatch(route::expects)
+                ? of(byTopic, route::expects)
+                : of(byTopic, route::accepts);
+    }
+
+    public boolean mayHaveRemoved(Instant created) {
+        return removedUntil.isPresent() && !created.isAfter(removedUntil.get());
+    }
+
+    /** Combines two results, for a record that may be in either topic or partition. */
+    public TopicCleanup or(TopicCleanup other) {
+        return new TopicCleanup(
+                Collections.max(List.of(compaction, other.compaction)),
+                Stream.concat(removedUntil.stream(), other.removedUntil.stream())
+                        .max(Comparator.naturalOrder()));
+    }
+
+    private static Compaction compaction(Range range, Map<String, Config> configs) {
+        Config config = configs.get(range.partition().topic());
+        if (range.end() == 0 || !TopicLog.mayCompact(config)) {
+            return Compaction.OFF;
+        }
+        return config == null ? Compaction.UNKNOWN : Compaction.ON;
+    }
+}

@@ -1,0 +1,46 @@
+package io.outboxcdc.operations.delivery;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: a guess that pages, or that releases a row. */
+class DeliveryRuleTest {
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            '',                                  MISSING
+            RECORD FOUND_MISSING,                DELIVERED
+            DEAD_LETTER,                         DELIVERED
+            HELD LOST_BY_KAFKA,                  WITHHELD
+            DISCARDED LOST_BY_KAFKA,             WITHHELD
+            FILTERED MAY_BE_DROPPED,             WITHHELD
+            ACCEPTED REWRITTEN,                  WITHHELD
+            LOST_BY_KAFKA VERIFIED REMOVED,      MISSING
+            LOST_BY_KAFKA COMPACTED REROUTED,    MISSING
+            FOUND_MISSING PASSED REMOVED,        MISSING
+            FOUND_UNVERIFIED VERIFIED REMOVED,   UNVERIFIED
+            VERIFIED,                            MISSING
+            VERIFIED REMOVED,                    DELIVERED
+            VERIFIED REROUTED,                   DELIVERED
+            VERIFIED COMPACTED,                  NOT_AUDITABLE
+            PASSED COMPACTED,                    DELIVERED
+            MAY_BE_DROPPED REROUTED,             NOT_AUDITABLE
+            NOT_SEARCHED REMOVED,                NOT_AUDITABLE
+            REMOVED,                             UNVERIFIED
+            REROUTED,                            UNVERIFIED
+            REWRITTEN,                           UNVERIFIED
+            """)
+    void theFactsDecide(String facts, Outcome outcome) {
+        Map<Fact, String> known = Stream.of(facts.split(" "))
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.toMap(Fact::valueOf, name -> name));
+
+        assertThat(DeliveryRule.decide(known).outcome()).isEqualTo(outcome);
+    }
+}
