@@ -88,9 +88,13 @@ final class ChainUnderTest {
     }
 
     static String apicurio(String plugin, StubRegistry registry) {
+        return apicurio(plugin, registry.url());
+    }
+
+    static String apicurio(String plugin, String url) {
         return "io.apicurio.registry.utils.converter." + plugin
                 + " apicurio.registry.auto-register=true apicurio.registry.retry-count=0 apicurio.registry.url="
-                + registry.url();
+                + url;
     }
 
     static SourceRecord send(GuardedChain chain, String payload) {

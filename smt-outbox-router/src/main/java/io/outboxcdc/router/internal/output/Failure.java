@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Classifies an exception of a transform or converter by its types and frames. Messages are never read: they quote rows. */
+/** Classifies an exception of a transform or converter by its types and frames. Messages are never shown: they quote rows. */
 record Failure(List<Throwable> causes) {
 
     private static final int MAX_CAUSES = 16;
@@ -19,6 +19,13 @@ record Failure(List<Throwable> causes) {
                     + "|\\.\\w*(NotAuthorized|Unauthorized|Forbidden|AccessDenied|Auth(entication|orization|Error)?|Credentials?)Exception$");
     private static final Pattern TRANSIENT = Pattern.compile(
             "\\.(Retriable|RateLimitedClient|Socket|UnknownHost|UnresolvedAddress|ClosedChannel|HttpClosed|Interrupted|\\w*Timeout)Exception$");
+    private static final Pattern TLS = Pattern.compile("\\.SSLException$");
+    private static final Pattern CLOSED = Pattern.compile("\\.(EOF|Socket|ClosedChannel|\\w*Timeout)Exception$");
+
+    /** The JDK's words for a lost connection. They are all that Apicurio keeps of the cause. */
+    private static final Pattern CLOSED_TEXT = Pattern.compile(
+            "Remote host (terminated|closed)|peer shut down|Connection reset|Broken pipe|Connection closed");
+
     private static final Pattern TYPE_CHECK = Pattern.compile(
             "org\\.apache\\.kafka\\.connect\\.(converters\\..*|transforms\\.util\\.Requirements)|io\\.debezium\\.converters\\..*");
 
@@ -31,9 +38,22 @@ record Failure(List<Throwable> causes) {
     }
 
     boolean isOutage() {
-        return answer().map(RegistryAnswer::isOutage)
-                .orElseGet(() -> !hasType(SETUP)
-                        && (hasType(TRANSIENT) || causes.stream().anyMatch(Failure::isHttpIo)));
+        return isInterruptedHandshake()
+                || answer().map(RegistryAnswer::isOutage)
+                        .orElseGet(() -> !hasType(SETUP)
+                                && (hasType(TRANSIENT) || causes.stream().anyMatch(Failure::isHttpIo)));
+    }
+
+    /** A load balancer without a backend closes the connection. The JDK throws the same type as for an untrusted certificate. */
+    private boolean isInterruptedHandshake() {
+        boolean tls =
+                hasType(TLS) || answer().filter(RegistryAnswer::isTlsError).isPresent();
+        return tls
+                && (hasType(CLOSED)
+                        || causes.stream()
+                                .anyMatch(cause -> CLOSED_TEXT
+                                        .matcher(String.valueOf(cause.getMessage()))
+                                        .find()));
     }
 
     /** The rejection of this record; empty if settings or credentials are at fault instead. */

@@ -38,6 +38,10 @@ record RegistryAnswer(int status, String error) {
                 || status >= 500;
     }
 
+    boolean isTlsError() {
+        return status == 0 && error.startsWith("SSL");
+    }
+
     /**
      * Whether the registry rejected the schema. The HTTP status alone would also match an exhausted quota or a read-only
      * registry.
