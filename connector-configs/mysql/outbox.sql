@@ -3,6 +3,11 @@
 
 DELIMITER //
 
+-- Creating a trigger needs SUPER or log_bin_trust_function_creators=ON. So does creating a function, which therefore
+-- stops the script with error 1419 before there is a table without its triggers.
+CREATE FUNCTION IF NOT EXISTS outbox_needs_super_or_log_bin_trust_function_creators() RETURNS INT DETERMINISTIC RETURN 1//
+DROP FUNCTION outbox_needs_super_or_log_bin_trust_function_creators//
+
 -- With other settings, a committed row can be missing from the binlog, or be unreadable for the connector.
 CREATE PROCEDURE IF NOT EXISTS outbox_check_server() SQL SECURITY INVOKER
 BEGIN
@@ -53,6 +58,16 @@ BEGIN
     -- The connector silently skips MariaDB's compressed rows.
     IF FALSE /*M! OR @@global.log_bin_compress */ THEN
         SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'The event would not be published. The server needs log_bin_compress=OFF.';
+    END IF;
+END//
+
+-- The connector expects an insert in the binlog for every seq. Without a delete trigger, the server logs REPLACE as an update.
+CREATE TRIGGER IF NOT EXISTS outbox_replace_inserts BEFORE DELETE ON outbox FOR EACH ROW BEGIN END//
+
+CREATE TRIGGER IF NOT EXISTS outbox_check_update BEFORE UPDATE ON outbox FOR EACH ROW
+BEGIN
+    IF NEW.seq <> OLD.seq THEN
+        SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'The seq of an event cannot change. Delete the row and insert it again.';
     END IF;
 END//
 

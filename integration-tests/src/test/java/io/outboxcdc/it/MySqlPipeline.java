@@ -105,7 +105,11 @@ public final class MySqlPipeline implements AutoCloseable {
     }
 
     public void applyScript() throws Exception {
-        server.sql(Files.readString(TestHome.path().resolve("connector-configs/mysql/outbox.sql")));
+        server.sql(script());
+    }
+
+    public static String script() throws IOException {
+        return Files.readString(TestHome.path().resolve("connector-configs/mysql/outbox.sql"));
     }
 
     public static String documentedSql(String heading, int block) {

@@ -22,12 +22,12 @@ public final class MySqlServer implements AutoCloseable {
         MYSQL
     }
 
-    final int port = ReservedPorts.next();
+    public final int port = ReservedPorts.next();
     private final Path folder;
     private final List<String> command = new ArrayList<>();
     private LoggedProcess process;
 
-    MySqlServer(Flavor flavor, Path folder) throws Exception {
+    public MySqlServer(Flavor flavor, Path folder) throws Exception {
         this.folder = folder;
         boolean mysql = flavor == Flavor.MYSQL;
         // On Debian, mysqld on the PATH is MariaDB.
@@ -85,7 +85,11 @@ public final class MySqlServer implements AutoCloseable {
         return sql(DATABASE, script);
     }
 
-    String sql(String database, String script) throws Exception {
+    public String sql(String database, String script) throws Exception {
+        return sql("root", database, script);
+    }
+
+    public String sql(String user, String database, String script) throws Exception {
         Path input = Files.writeString(Files.createTempFile(folder, "script", ".sql"), script);
         Process client = new ProcessBuilder(
                         "mariadb",
@@ -94,7 +98,7 @@ public final class MySqlServer implements AutoCloseable {
                         "-N",
                         "-h127.0.0.1",
                         "-P" + port,
-                        "-uroot",
+                        "-u" + user,
                         database)
                 .redirectInput(input.toFile())
                 .redirectErrorStream(true)

@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,18 +20,27 @@ import java.util.Map;
 /**
  * Checks that the binlog has the rows that were committed while the task was down. {@link BinlogCoverage} cannot see a filter that
  * was set and removed in that time. Not thread-safe: Debezium's queue calls it under a lock.
- *
- * @param tables by qualified name
- * @param end the end of the binlog after the unread rows were listed, so all of them must precede it
  */
-record BinlogBacklog(Map<String, UnreadRows> tables, BinlogOffset end) {
+final class BinlogBacklog {
 
     private static final Logger LOG = LoggerFactory.getLogger(BinlogBacklog.class);
     private static final String MISSING_OR_FORBIDDEN = "42";
+    private static final long REPEAT_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** Covers the tables that have the shipped primary key. */
-    static BinlogBacklog after(Map<String, ?> offset, List<Table> captured, JdbcConnection server) throws SQLException {
-        Map<String, UnreadRows> tables = new HashMap<>();
+    /** By qualified name. */
+    private final Map<String, UnreadRows> tables = new HashMap<>();
+
+    private final JdbcConnection server;
+
+    /** The end of the binlog after the unread rows were listed, so all of them must precede it. */
+    private BinlogOffset end;
+
+    private long listedNanos = System.nanoTime();
+    private boolean repeats;
+
+    /** Lists the rows that follow an offset, in the tables that have the shipped primary key. */
+    BinlogBacklog(Map<String, ?> offset, List<Table> captured, JdbcConnection server) throws SQLException {
+        this.server = server;
         for (Table table : captured) {
             if (table.primaryKeyColumnNames().equals(List.of(UnreadRows.COLUMN))
                     && table.isAutoIncremented(UnreadRows.COLUMN)) {
@@ -49,7 +59,17 @@ record BinlogBacklog(Map<String, UnreadRows> tables, BinlogOffset end) {
                 }
             }
         }
-        return new BinlogBacklog(tables, new BinlogCoverage(server).end());
+        end = new BinlogCoverage(server).end();
+    }
+
+    boolean isEmpty() {
+        return tables.isEmpty();
+    }
+
+    /** Keeps comparing new rows with the binlog, for a server that may omit rows while the task runs. */
+    void repeat() {
+        repeats = true;
+        tables.values().forEach(UnreadRows::trackNewRows);
     }
 
     /** Returns the record with a labelled offset. Throws if it is past the backlog and a row is still unread. */
@@ -61,19 +81,38 @@ record BinlogBacklog(Map<String, UnreadRows> tables, BinlogOffset end) {
             markRead(record);
         }
         Map<String, Object> offset = new HashMap<>(record.sourceOffset());
-        tables.forEach((name, rows) -> {
-            // The offset of a snapshot's record does not show how far the binlog was read.
-            if (rows.lowest().isPresent()
-                    && !offset.containsKey("snapshot")
-                    && !BinlogOffset.of(offset).isBefore(end)) {
-                throw new ConnectException(
-                        "The binlog lacks the row with seq " + rows.lowest().getAsLong() + " of " + name
-                                + ", and possibly later rows. A server option such as binlog-ignore-db can cause this. "
-                                + BinlogCoverage.REPLAY);
+        // The offset of a snapshot's record does not show how far the binlog was read.
+        if (!offset.containsKey("snapshot") && !BinlogOffset.of(offset).isBefore(end)) {
+            tables.forEach(this::requireAllRead);
+            if (repeats && System.nanoTime() - listedNanos > REPEAT_NANOS) {
+                listAgain();
             }
-            rows.label(offset);
-        });
+        }
+        tables.values().forEach(rows -> rows.label(offset));
         return SourceOffset.replaced(record, offset);
+    }
+
+    private void requireAllRead(String table, UnreadRows rows) {
+        String cause = repeats
+                ? "If another server writes this table, set log_slave_updates=ON and restart the server. "
+                : "A server option such as binlog-ignore-db, or a table without the triggers of outbox.sql, can cause this. ";
+        rows.lowest().ifPresent(seq -> {
+            throw new ConnectException("The binlog lacks the row with seq " + seq + " of " + table
+                    + ", and possibly later rows. " + cause + BinlogCoverage.REPLAY);
+        });
+    }
+
+    private void listAgain() {
+        try {
+            for (UnreadRows rows : tables.values()) {
+                rows.addNewerRows(server);
+            }
+            end = new BinlogCoverage(server).end();
+            listedNanos = System.nanoTime();
+        } catch (SQLException e) {
+            // Debezium retries if the cause is an SQLException.
+            throw new ConnectException("BinlogReconnectGuard cannot query the server.", e);
+        }
     }
 
     private void markRead(SourceRecord insert) {

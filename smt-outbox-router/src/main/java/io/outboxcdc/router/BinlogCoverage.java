@@ -22,7 +22,7 @@ record BinlogCoverage(JdbcConnection server) {
     private static final int SYNTAX_ERROR = 1064;
 
     void require(Set<String> databases) throws SQLException {
-        Map<String, String> variables = values("SHOW GLOBAL VARIABLES");
+        Map<String, String> variables = variables();
         boolean ignoreCase = !"0".equals(variables.get("lower_case_table_names"));
         Map<String, String> status = status();
         String included = status.getOrDefault("Binlog_Do_DB", "");
@@ -35,10 +35,33 @@ record BinlogCoverage(JdbcConnection server) {
                 throw refusal("database " + database, "Add binlog-do-db=" + database);
             }
         }
-        String updates = variables.containsKey("log_replica_updates") ? "log_replica_updates" : "log_slave_updates";
-        if ("OFF".equals(variables.get(updates)) && ("ON".equals(variables.get("wsrep_on")) || isReplica())) {
-            throw refusal("rows that are written on other servers", "Set " + updates + "=ON");
+    }
+
+    /** Whether the server applies another server's changes without logging them. They need not include the outbox. */
+    boolean omitsReplicatedRows() throws SQLException {
+        Map<String, String> variables = variables();
+        return "OFF".equals(variables.get(logUpdates(variables)))
+                && ("ON".equals(variables.get("wsrep_on")) || isReplica());
+    }
+
+    /**
+     * Refuses such a server if other servers write its outbox, or if that would go unnoticed.
+     *
+     * @param watched whether the task keeps comparing the table with the binlog
+     */
+    void requireLocalWrites(boolean watched) throws SQLException {
+        Map<String, String> variables = variables();
+        if (!watched || "ON".equals(variables.get("wsrep_on")) || !"OFF".equals(variables.get("read_only"))) {
+            throw refusal("rows that are written on other servers", "Set " + logUpdates(variables) + "=ON");
         }
+    }
+
+    private static String logUpdates(Map<String, String> variables) {
+        return variables.containsKey("log_replica_updates") ? "log_replica_updates" : "log_slave_updates";
+    }
+
+    private Map<String, String> variables() throws SQLException {
+        return values("SHOW GLOBAL VARIABLES");
     }
 
     BinlogOffset end() throws SQLException {

@@ -68,22 +68,29 @@ public final class BinlogReconnectGuard
                 watch(PrivateFields.read(source, "client"), errors);
                 RelationalDatabaseSchema schema = (RelationalDatabaseSchema) PrivateFields.read(source, "schema");
                 JdbcConnection server = (JdbcConnection) PrivateFields.read(source, "connection");
-                new BinlogCoverage(server)
-                        .require(
-                                schema.tableIds().stream().map(TableId::catalog).collect(Collectors.toSet()));
+                BinlogCoverage coverage = new BinlogCoverage(server);
+                coverage.require(
+                        schema.tableIds().stream().map(TableId::catalog).collect(Collectors.toSet()));
                 // tableFor returns null for a table that is not captured.
                 List<Table> captured = schema.tableIds().stream()
                         .map(schema::tableFor)
                         .filter(Objects::nonNull)
                         .toList();
-                FailStopQueue.install(
-                        errors, BinlogBacklog.after(resumedOffset(coordinator, config), captured, server));
+                BinlogBacklog backlog = new BinlogBacklog(resumedOffset(coordinator, config), captured, server);
+                if (coverage.omitsReplicatedRows()) {
+                    // Without heartbeats, an idle binlog would never prompt a comparison.
+                    coverage.requireLocalWrites(
+                            !backlog.isEmpty() && !config.getHeartbeatInterval().isZero());
+                    backlog.repeat();
+                }
+                FailStopQueue.install(errors, backlog);
             } catch (SQLException e) {
                 // Debezium retries if the cause is an SQLException.
                 throw new ConnectException("BinlogReconnectGuard cannot query the server.", e);
-            } catch (ReflectiveOperationException | IllegalStateException | NoClassDefFoundError e) {
+            } catch (ReflectiveOperationException | IllegalStateException | LinkageError e) {
                 throw new ConnectException(
-                        "BinlogReconnectGuard cannot reach the binlog client. Use the MySQL or MariaDB connector of Debezium 3.7.",
+                        "DEBEZIUM_VERSION: BinlogReconnectGuard needs the MySQL or MariaDB connector of Debezium 3.3 or later."
+                                + " Upgrade Debezium, or remove the guard from converters.",
                         e);
             }
         }

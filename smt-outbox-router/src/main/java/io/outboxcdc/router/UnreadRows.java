@@ -7,10 +7,13 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -33,7 +36,11 @@ final class UnreadRows {
     /** One bit for each row, by the first {@code seq} of its block, so that a long backlog takes little memory. */
     private final NavigableMap<Long, BitSet> unread = new TreeMap<>();
 
+    /** The rows above {@link #listed} that were read, if the table is to be listed again. */
+    private Optional<Set<Long>> readAhead = Optional.empty();
+
     private long highest;
+    private long listed;
 
     private UnreadRows(TableId id) {
         table = "`" + id.catalog().replace("`", "``") + "`.`" + id.table().replace("`", "``") + "`";
@@ -46,9 +53,11 @@ final class UnreadRows {
         UnreadRows rows = new UnreadRows(table);
         if (offset.get(rows.highestLabel) instanceof Number highest) {
             rows.highest = highest.longValue();
+            rows.listed = rows.highest;
             rows.addNewerRows(server);
         } else {
             rows.select(server, "ORDER BY seq DESC LIMIT 1").forEach(rows::markRead);
+            rows.listed = rows.highest;
         }
         if (offset.get(rows.unreadLabel) instanceof Number lowest) {
             rows.select(server, "WHERE seq = " + lowest).forEach(rows::add);
@@ -56,7 +65,14 @@ final class UnreadRows {
         return rows;
     }
 
+    void trackNewRows() {
+        readAhead = Optional.of(new HashSet<>());
+    }
+
     void markRead(long seq) {
+        if (seq > listed && readAhead.isPresent()) {
+            readAhead.get().add(seq);
+        }
         highest = Math.max(highest, seq);
         int bit = Math.floorMod(seq, ROWS_PER_BLOCK);
         unread.computeIfPresent(seq - bit, (first, block) -> {
@@ -77,16 +93,20 @@ final class UnreadRows {
         lowest().ifPresent(seq -> offset.put(unreadLabel, seq));
     }
 
-    private void addNewerRows(JdbcConnection server) throws SQLException {
-        long last = highest;
+    void addNewerRows(JdbcConnection server) throws SQLException {
+        Set<Long> read = readAhead.orElseGet(HashSet::new);
         List<Long> page;
         do {
-            page = select(server, "WHERE seq > " + last + " ORDER BY seq LIMIT " + ROWS_PER_QUERY);
+            page = select(server, "WHERE seq > " + listed + " ORDER BY seq LIMIT " + ROWS_PER_QUERY);
             for (long seq : page) {
-                add(seq);
-                last = seq;
+                if (!read.contains(seq)) {
+                    add(seq);
+                }
+                listed = seq;
             }
         } while (page.size() == ROWS_PER_QUERY);
+        listed = Math.max(listed, highest);
+        read.clear();
     }
 
     private void add(long seq) {

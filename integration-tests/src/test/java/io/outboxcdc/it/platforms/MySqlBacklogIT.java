@@ -18,6 +18,7 @@ import java.util.concurrent.FutureTask;
 import static io.outboxcdc.it.MySqlPipeline.EVENTS;
 import static io.outboxcdc.it.MySqlPipeline.insert;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Comparing the table's unread rows with the binlog does not stop a healthy task. */
@@ -50,6 +51,7 @@ class MySqlBacklogIT {
             whileStopped(rows(3) + "DELETE FROM outbox ORDER BY seq DESC LIMIT 2;");
             whileStopped(rows(1)
                     + MySqlPipeline.documentedSql("Redrive a dead letter", 0).replace("EVENT_ID", "0"));
+            replacesAnEventWhileStopped();
             pipeline.server.sql("SET lock_wait_timeout = 5; ALTER TABLE outbox ADD tenant INT");
             startsBesideAnOpenTransaction();
             restartsWithinALongBacklog();
@@ -65,6 +67,18 @@ class MySqlBacklogIT {
         pipeline.server.sql(sql);
         connect.resume("outbox");
         assertDelivering();
+    }
+
+    private void replacesAnEventWhileStopped() throws Exception {
+        whileStopped(insert(1, 2).replace("INSERT", "REPLACE").replace("Placed", "Repeated"));
+
+        assertThat(pipeline.read(EVENTS))
+                .filteredOn(event -> event.id().equals("1"))
+                .extracting(event -> event.headers().get("eventType"))
+                .contains("Repeated");
+        assertThatThrownBy(
+                        () -> pipeline.server.sql(insert(1, 2).replace(";", " ON DUPLICATE KEY UPDATE seq = 999999;")))
+                .hasMessageContaining("45000");
     }
 
     /** The open transaction has the lower seq, and commits after the task has passed its backlog. */

@@ -125,7 +125,7 @@ class MySqlGapsIT {
     /** Only the applier starts, so the source is never contacted. */
     private void refusesAReplicaThatLogsNoUpdates(Flavor flavor) throws Exception {
         pipeline.server.sql((flavor == Flavor.MYSQL ? "CHANGE REPLICATION SOURCE TO SOURCE" : "CHANGE MASTER TO MASTER")
-                + "_HOST = '127.0.0.1'; START REPLICA SQL_THREAD");
+                + "_HOST = '127.0.0.1'; START REPLICA SQL_THREAD; SET GLOBAL read_only = ON");
         restart();
         awaitFailure("_updates=ON");
     }

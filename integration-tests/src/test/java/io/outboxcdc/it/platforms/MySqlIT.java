@@ -3,6 +3,7 @@ package io.outboxcdc.it.platforms;
 import io.outboxcdc.it.ConnectorVariant;
 import io.outboxcdc.it.MySqlPipeline;
 import io.outboxcdc.it.MySqlPipeline.Message;
+import io.outboxcdc.it.MySqlServer;
 import io.outboxcdc.it.MySqlServer.Flavor;
 import io.outboxcdc.it.RequiresProgram;
 import io.outboxcdc.stack.JvmProfile;
@@ -82,6 +83,7 @@ class MySqlIT {
 
     private static void followThePage(MySqlPipeline pipeline) throws Exception {
         pipeline.start(JvmProfile.QUICK_START);
+        installsCompletelyOrNotAtAll(pipeline.server);
         rejectsWhatWouldBeLost(pipeline);
         pipeline.server.sql(documentedSql("Install", 1));
         pipeline.settings.putAll(
@@ -98,6 +100,20 @@ class MySqlIT {
         assertThat(pipeline.outboxctl(2, "deadletters", "list")).contains("needs PostgreSQL");
         assertThat(pipeline.outboxctl(2, "status", "--jdbc-url", "jdbc:mariadb://localhost/shop"))
                 .contains("needs PostgreSQL");
+    }
+
+    private static void installsCompletelyOrNotAtAll(MySqlServer server) throws Exception {
+        server.sql("CREATE DATABASE hosted; CREATE USER admin@'127.0.0.1'; GRANT ALL ON hosted.* TO admin@'127.0.0.1'");
+
+        assertThatThrownBy(() -> server.sql("admin", "hosted", MySqlPipeline.script()))
+                .hasMessageContaining("log_bin_trust_function_creators");
+        assertThat(server.sql("hosted", "SHOW TABLES; SHOW PROCEDURE STATUS WHERE Db = 'hosted'"))
+                .isEmpty();
+
+        server.sql("SET GLOBAL log_bin_trust_function_creators = ON");
+        server.sql("admin", "hosted", MySqlPipeline.script());
+        assertThat(server.sql("hosted", "SHOW TRIGGERS")).contains("outbox_check_session");
+        server.sql("DROP DATABASE hosted");
     }
 
     private static void rejectsWhatWouldBeLost(MySqlPipeline pipeline) throws Exception {
