@@ -31,6 +31,12 @@ final class BrokerDisk {
         stack.kafkaProcess().start();
     }
 
+    static void undoRestoreOfTopic(LocalStack stack, String topic) throws Exception {
+        stack.kafkaProcess().kill();
+        inBrokerFolder(stack, "mv data/%1$s-* backup && mv lost.*/%1$s-* data".formatted(topic));
+        stack.kafkaProcess().start();
+    }
+
     private static void inBrokerFolder(LocalStack stack, String command) throws Exception {
         Shell.run(
                 "cd \"$BROKER\" && " + command,

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.io.StringWriter;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -192,6 +193,36 @@ class KafkaContinuityMatrixIT {
         }
     }
 
+    @Test
+    void aRestartClearsALossOnlyIfTheRecordsAreBack() throws Exception {
+        try (FaultStack stack = FaultStack.start(Profile.EXACTLY_ONCE)) {
+            KafkaIncident incident = KafkaIncident.on(stack, Profile.EXACTLY_ONCE);
+            create(incident, new NewTopic(TOPIC, 1, (short) 1));
+            incident.deliver(5);
+            BrokerDisk.backUp(stack.stack());
+            incident.deliver(5);
+            BrokerDisk.restoreTopic(stack.stack(), TOPIC);
+            await().atMost(SOON).until(() -> incident.failure().contains("OFFSET_GAP:"));
+
+            refill(stack.stack());
+            restartFailedTask(stack);
+            await().atMost(SOON).until(() -> incident.failure().contains("OFFSET_GAP:"));
+
+            BrokerDisk.undoRestoreOfTopic(stack.stack(), TOPIC);
+            incident.write(5);
+            restartFailedTask(stack);
+            await().atMost(Duration.ofMinutes(1)).until(() -> incident.inKafka().equals(incident.committed()));
+            assertThat(incident.query("SELECT receipt -> 'loss' IS NULL FROM outbox_slot"))
+                    .isEqualTo("t");
+
+            StringWriter output = new StringWriter();
+            assertThat(incident.outboxctl(output, "slot", "recover", "--yes"))
+                    .as(output::toString)
+                    .isZero();
+            incident.deliver(1);
+        }
+    }
+
     /** The stop comes before a heartbeat has ended the last transaction, and the crash takes the slot back. */
     @ParameterizedTest
     @EnumSource
@@ -228,6 +259,12 @@ class KafkaContinuityMatrixIT {
         incident.assertGapAndRecover();
     }
 
+    /** Stopping also clears the failed status. */
+    private static void restartFailedTask(FaultStack stack) {
+        stack.stack().connect().stop("outbox");
+        stack.stack().connect().resume("outbox");
+    }
+
     private static void crashBeforeTheNextReceipt(KafkaIncident incident) throws Exception {
         try (Connection blocker = incident.stack().postgres().connect();
                 Statement statement = blocker.createStatement()) {
@@ -240,13 +277,13 @@ class KafkaContinuityMatrixIT {
         }
     }
 
-    private static void create(KafkaIncident incident, NewTopic topic) throws Exception {
+    static void create(KafkaIncident incident, NewTopic topic) throws Exception {
         try (Admin admin = incident.admin()) {
             admin.createTopics(List.of(topic)).all().get();
         }
     }
 
-    private static void awaitLeader(KafkaIncident incident, int broker) {
+    static void awaitLeader(KafkaIncident incident, int broker) {
         try (Admin admin = incident.admin()) {
             await().atMost(SOON).ignoreExceptions().until(() -> {
                 Node leader = admin.describeTopics(List.of(TOPIC))

@@ -51,6 +51,16 @@ class GapRuleIT extends EachPostgresVersion {
         }
 
         @Override
+        public Map<TopicPartition, Long> confirmedEnds(Set<TopicPartition> partitions, Duration timeout) {
+            return Map.of(new TopicPartition("events", 0), end);
+        }
+
+        @Override
+        public Optional<Long> start(TopicPartition partition, Duration timeout) {
+            return Optional.of(0L);
+        }
+
+        @Override
         public Map<TopicPartition, Long> surviving(Map<TopicPartition, End> earlier, Duration timeout) {
             throw new AssertionError("The leader has not changed");
         }

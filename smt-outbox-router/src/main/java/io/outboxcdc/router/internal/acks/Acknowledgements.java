@@ -16,9 +16,6 @@ import java.util.TreeMap;
 /** The highest offset that Kafka has acknowledged on each partition. Thread-safe. */
 final class Acknowledgements {
 
-    /** Kafka gave a record an offset that an earlier record already had. */
-    record Reuse(TopicPartition partition, long offset, long acknowledgedEnd) {}
-
     private static final class Topic {
         private final Map<Integer, Partition> partitions = new HashMap<>();
         private String id = "";
@@ -33,7 +30,7 @@ final class Acknowledgements {
 
     private final Map<String, Topic> topics = new HashMap<>();
     private final Set<String> unidentified = new HashSet<>();
-    private final Map<String, Reuse> reuses = new HashMap<>();
+    private final Map<String, Gap> reuses = new HashMap<>();
 
     /**
      * Records an acknowledgement. {@code sequence} counts sends from 1, because a retried batch can be acknowledged after a later
@@ -51,7 +48,7 @@ final class Acknowledgements {
         } else if (sequence > known.sequence) {
             reuses.putIfAbsent(
                     record.topic(),
-                    new Reuse(new TopicPartition(record.topic(), record.partition()), record.offset(), known.end));
+                    new Gap(new TopicPartition(record.topic(), record.partition()), record.offset(), known.end));
         }
     }
 
@@ -95,7 +92,8 @@ final class Acknowledgements {
         reuses.remove(topic);
     }
 
-    synchronized Optional<Reuse> reuse() {
+    /** Where Kafka gave a record an offset that an earlier record already had. */
+    synchronized Optional<Gap> reuse() {
         return reuses.isEmpty()
                 ? Optional.empty()
                 : Optional.of(reuses.values().iterator().next());

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a Kafka cluster holds now. A result omits whatever was not answered in time. */
+/** Queries the current state of Kafka's partitions. A result omits any topic or partition for which Kafka did not answer in time. */
 public interface Logs {
 
     /** An offset in a leader epoch, which is -1 if unknown. */
@@ -18,7 +18,13 @@ public interface Logs {
     /** The id is empty if the topic does not exist, or the principal may no longer see it. */
     Map<String, Optional<String>> topicIds(Set<String> topics, Duration timeout);
 
+    /** The end offsets. A former leader that has lost contact with the controller can still answer, with a stale end. */
     Map<TopicPartition, End> ends(Set<TopicPartition> partitions, Duration timeout);
+
+    /** The end offsets of the current leaders. Slower than {@link #ends}, and omits a partition unless all its in-sync replicas answer. */
+    Map<TopicPartition, Long> confirmedEnds(Set<TopicPartition> partitions, Duration timeout);
+
+    Optional<Long> start(TopicPartition partition, Duration timeout);
 
     /**
      * For each earlier end offset, how much of the log has survived later leader changes: that same offset, or the lower offset

@@ -1,16 +1,19 @@
 package io.outboxcdc.router.internal.acks;
 
-import io.outboxcdc.router.internal.acks.Acknowledgements.Reuse;
 import io.outboxcdc.router.internal.acks.Logs.End;
 import io.outboxcdc.router.internal.acks.TopicMarks.Mark;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,7 +21,9 @@ import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Compares what Kafka acknowledged to a task with what it holds now. Expiry and compaction move no end offset back, and a deleted
@@ -26,23 +31,21 @@ import java.util.function.Function;
  */
 public final class LossDetector {
 
+    private static final Logger LOG = LoggerFactory.getLogger(LossDetector.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration BRIEF_TIMEOUT = Duration.ofMillis(500);
 
-    /** A broker can answer from stale metadata, so a loss counts only if it is seen again after this pause. */
+    /** Metadata and commit markers take a moment to spread, so a loss counts only if it is seen again after this pause. */
     private static final Duration SECOND_LOOK = Duration.ofMillis(500);
 
-    /** Sorts heartbeat partitions last, so that an error message names an event partition. */
-    private static final Comparator<TopicPartition> EVENTS_FIRST =
-            Comparator.comparing(partition -> partition.topic().startsWith("__"));
-
-    private record Comparison(Set<String> deleted, Optional<String> loss, boolean complete) {}
+    private record Comparison(Set<String> deleted, List<Gap> gaps, List<Shortfall> shortfalls, boolean complete) {}
 
     private final Acknowledgements acknowledgements = new Acknowledgements();
     private final Lock checking = new ReentrantLock();
     private final Logs logs;
     private volatile Optional<String> clusterId = Optional.empty();
     private volatile Optional<String> loss = Optional.empty();
+    private volatile String shortfalls = "";
     private volatile Function<String, ConnectException> failure = ConnectException::new;
     private volatile AcksLabel label = AcksLabel.OFF;
     private volatile boolean topicDeleted;
@@ -95,6 +98,7 @@ public final class LossDetector {
     public void reset() {
         marks().keySet().forEach(acknowledgements::forget);
         loss = Optional.empty();
+        shortfalls = "";
     }
 
     /** Whether some acknowledged records could not be checked because their topic is gone. */
@@ -104,15 +108,26 @@ public final class LossDetector {
 
     /** What Kafka has lost. It waits for Kafka only after an offset was reused, to rule out a recreated topic. */
     public Optional<String> loss() {
-        for (Optional<Reuse> reuse = acknowledgements.reuse();
+        for (Optional<Gap> reuse = acknowledgements.reuse();
                 loss.isEmpty() && reuse.isPresent();
                 reuse = acknowledgements.reuse()) {
             check();
             if (acknowledgements.reuse().equals(reuse)) {
-                loss = reuse.map(found -> describe(found.partition(), found.offset(), found.acknowledgedEnd()));
+                loss = reuse.map(Gap::describe);
             }
         }
         return loss;
+    }
+
+    /** The {@link Shortfall}s of {@link #loss}, as text. Empty if a reused offset or a leader epoch proves the loss. */
+    public String shortfalls() {
+        return acknowledgements.reuse().isEmpty() ? shortfalls : "";
+    }
+
+    /** Whether Kafka disproves a loss for which an earlier task stored these {@link #shortfalls}. */
+    public boolean disproves(String stored) {
+        List<Shortfall> reported = Shortfall.parse(stored);
+        return !reported.isEmpty() && reported.stream().allMatch(each -> each.isDisprovedBy(logs, TIMEOUT));
     }
 
     /** Sets the exception that {@link #throwIfLost} throws for a loss. */
@@ -151,7 +166,7 @@ public final class LossDetector {
     public void checkBriefly() {
         if (checking.tryLock()) {
             try {
-                compare(BRIEF_TIMEOUT);
+                compare(BRIEF_TIMEOUT, false);
             } finally {
                 checking.unlock();
             }
@@ -159,29 +174,32 @@ public final class LossDetector {
     }
 
     private boolean check(Duration timeout) {
-        Comparison first = compare(timeout);
-        if (first.deleted.isEmpty() && first.loss.isEmpty()) {
+        Comparison first = compare(timeout, false);
+        if (first.deleted.isEmpty() && first.gaps.isEmpty()) {
             return first.complete;
         }
         LockSupport.parkNanos(SECOND_LOOK.toNanos());
-        Comparison second = compare(timeout);
+        Comparison second = compare(timeout, true);
         second.deleted.stream().filter(first.deleted::contains).forEach(topic -> {
             topicDeleted = true;
             acknowledgements.forget(topic);
         });
-        if (first.loss.isPresent() && loss.isEmpty()) {
-            loss = second.loss;
+        if (!first.gaps.isEmpty() && !second.gaps.isEmpty() && loss.isEmpty()) {
+            shortfalls = second.shortfalls.size() == second.gaps.size()
+                    ? second.shortfalls.stream().map(Shortfall::text).collect(Collectors.joining(" "))
+                    : "";
+            loss = Optional.of(Collections.min(second.gaps, Gap.EVENTS_FIRST).describe());
         }
         return second.complete
                 && first.deleted.containsAll(second.deleted)
-                && (second.loss.isEmpty() || loss.isPresent());
+                && (second.gaps.isEmpty() || loss.isPresent());
     }
 
-    private Comparison compare(Duration timeout) {
+    private Comparison compare(Duration timeout, boolean confirm) {
         // Copy the marks before asking Kafka, so that its answers cover every one of them.
         Map<String, TopicMarks> topics = marks();
         if (topics.isEmpty()) {
-            return new Comparison(Set.of(), Optional.empty(), true);
+            return new Comparison(Set.of(), List.of(), List.of(), true);
         }
         Map<String, Optional<String>> ids = logs.topicIds(topics.keySet(), timeout);
         Set<String> deleted = new HashSet<>();
@@ -197,26 +215,48 @@ public final class LossDetector {
             }
         });
         Map<TopicPartition, End> ends = marks.isEmpty() ? Map.of() : logs.ends(marks.keySet(), timeout);
+        if (confirm) {
+            ends = withoutStale(marks, ends, timeout);
+        }
         Map<TopicPartition, Long> surviving = surviving(marks, ends, timeout);
-        for (Map.Entry<TopicPartition, End> entry : ends.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey(EVENTS_FIRST))
-                .toList()) {
-            TopicPartition partition = entry.getKey();
-            End end = entry.getValue();
+        List<Gap> gaps = new ArrayList<>();
+        List<Shortfall> shortfalls = new ArrayList<>();
+        ends.forEach((partition, end) -> {
             Mark mark = Objects.requireNonNull(marks.get(partition));
-            long expected = mark.reached();
             long kept = surviving.getOrDefault(partition, mark.checkedEnd());
-            if (end.offset() < expected || kept < mark.checkedEnd()) {
-                long from = kept < mark.checkedEnd() ? kept : end.offset();
-                return new Comparison(deleted, Optional.of(describe(partition, from, expected)), true);
-            }
-            if (surviving.containsKey(partition)) {
+            if (end.offset() < mark.reached() || kept < mark.checkedEnd()) {
+                Gap gap = new Gap(partition, kept < mark.checkedEnd() ? kept : end.offset(), mark.reached());
+                gaps.add(gap);
+                if (end.offset() < mark.reached() && end.epoch() >= 0) {
+                    shortfalls.add(new Shortfall(gap, end.epoch(), end.epoch() > mark.epoch()));
+                }
+            } else if (surviving.containsKey(partition)) {
                 // Add one to the acknowledged offset, to include the commit marker.
                 acknowledgements.checked(partition, Math.min(end.offset(), mark.end() + 1), end.epoch());
             }
-        }
-        return new Comparison(
-                deleted, Optional.empty(), ids.size() == topics.size() && surviving.size() == marks.size());
+        });
+        boolean complete = ids.size() == topics.size() && surviving.size() == marks.size();
+        return new Comparison(deleted, gaps, shortfalls, complete || !gaps.isEmpty());
+    }
+
+    /** Drops each end that is too low unless the partition's current leader confirms it. That partition counts as unanswered. */
+    private Map<TopicPartition, End> withoutStale(
+            Map<TopicPartition, Mark> marks, Map<TopicPartition, End> ends, Duration timeout) {
+        Set<TopicPartition> unconfirmed = new HashSet<>(ends.keySet());
+        BiPredicate<TopicPartition, Long> tooLow = (partition, end) ->
+                end < Objects.requireNonNull(marks.get(partition)).reached();
+        unconfirmed.removeIf(partition -> !tooLow.test(
+                partition, Objects.requireNonNull(ends.get(partition)).offset()));
+        logs.confirmedEnds(Set.copyOf(unconfirmed), timeout).forEach((partition, end) -> {
+            if (tooLow.test(partition, end)) {
+                unconfirmed.remove(partition);
+            } else {
+                LOG.info("Ignoring the end offset that a former leader reports for {}", partition);
+            }
+        });
+        Map<TopicPartition, End> current = new HashMap<>(ends);
+        current.keySet().removeAll(unconfirmed);
+        return current;
     }
 
     /**
@@ -239,9 +279,5 @@ public final class LossDetector {
             surviving.putAll(logs.surviving(ofEarlierLeader, timeout));
         }
         return surviving;
-    }
-
-    private static String describe(TopicPartition partition, long from, long end) {
-        return "partition " + partition + " went back from offset " + end + " to " + from;
     }
 }

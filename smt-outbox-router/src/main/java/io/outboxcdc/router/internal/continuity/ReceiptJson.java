@@ -44,10 +44,11 @@ record ReceiptJson(JsonNode json) {
     }
 
     /** A JSON object with the receipt's fields that record data loss in Kafka. */
-    static String loss(String cluster, String loss) {
+    static String loss(String cluster, String loss, String shortfalls) {
         return JSON.createObjectNode()
                 .put("loss", loss)
                 .put("loss_cluster", cluster)
+                .put("loss_shortfalls", shortfalls)
                 .toString();
     }
 
@@ -58,6 +59,11 @@ record ReceiptJson(JsonNode json) {
     /** The cluster that lacks events, which need not be the one that received them. */
     String lossCluster() {
         return json.path("loss_cluster").asText();
+    }
+
+    /** What a later task can check to disprove the loss; empty if nothing could. */
+    String lossShortfalls() {
+        return json.path("loss_shortfalls").asText();
     }
 
     /** The last offset of a task that stopped cleanly; otherwise empty. */

@@ -26,7 +26,7 @@ final class ReceiptWriter {
 
     /** What a receipt records. It omits the heartbeat topic's offsets, so that an idle pipeline writes nothing. */
     private record Content(
-            long position, Map<String, ?> offset, Map<String, TopicMarks> marks, Optional<String> loss) {}
+            long position, Map<String, ?> offset, Map<String, TopicMarks> marks, Optional<String> lossJson) {}
 
     private final StreamSettings settings;
     private final StartCheck check;
@@ -83,7 +83,7 @@ final class ReceiptWriter {
         }
         Content content = content(position, offset);
         synchronized (this) {
-            if ((position != 0 || content.loss.isPresent()) && !atStop.equals(Optional.of(content))) {
+            if ((position != 0 || content.lossJson.isPresent()) && !atStop.equals(Optional.of(content))) {
                 atStop = Optional.of(content);
                 writeIfChanged(content);
             }
@@ -127,12 +127,12 @@ final class ReceiptWriter {
         String server = check.server().startedAt();
         // If the server cannot be identified, a failover may have happened, so only the start position is safe to
         // record.
-        boolean unsafe = server.isEmpty() && !content.offset.isEmpty() && content.loss.isEmpty();
+        boolean unsafe = server.isEmpty() && !content.offset.isEmpty() && content.lossJson.isEmpty();
         if (!isWritable() || unsafe || written.equals(Optional.of(content))) {
             return;
         }
         try (Session session = Session.impatient(settings)) {
-            if (content.loss.isPresent()
+            if (content.lossJson.isPresent()
                     || new ServerReader(session).startedAt().equals(server)) {
                 write(session, content);
             }
@@ -143,14 +143,9 @@ final class ReceiptWriter {
 
     private void write(Session session, Content content) throws SQLException {
         try {
-            if (content.loss.isPresent()) {
+            if (content.lossJson.isPresent()) {
                 long registered = check.server().registration().orElseThrow().registered();
-                check.registry()
-                        .recordLoss(
-                                session,
-                                settings.slot(),
-                                registered,
-                                KafkaEvidence.lost(author.cluster(), content.loss.get()));
+                check.registry().recordLoss(session, settings.slot(), registered, content.lossJson.get());
                 check.registry().markReplayPending(session, settings.slot(), registered);
             } else {
                 Map<String, TopicMarks> marks = marks();
@@ -186,7 +181,9 @@ final class ReceiptWriter {
     private Content content(long position, Map<String, ?> offset) {
         Map<String, TopicMarks> events = new HashMap<>(marks());
         events.keySet().removeIf(topic -> topic.startsWith(heartbeatPrefix));
-        return new Content(position, offset, events, detector.flatMap(LossDetector::loss));
+        Optional<String> lossJson = detector.flatMap(
+                kafka -> kafka.loss().map(loss -> ReceiptJson.loss(author.cluster(), loss, kafka.shortfalls())));
+        return new Content(position, offset, events, lossJson);
     }
 
     private Map<String, TopicMarks> marks() {

@@ -96,19 +96,14 @@ record RegistryTables(List<Names> outboxes) {
     }
 
     /**
-     * Records Kafka's data loss in the receipt, so that later tasks fail too until the slot is recovered. New records could hide
-     * the loss from those tasks' own checks.
+     * Records Kafka's data loss in the receipt, so that later tasks fail too until it is disproved or the slot is recovered. New
+     * records could hide the loss from those tasks' own checks.
      */
-    void recordLoss(Session session, String slot, long registeredAt, KafkaEvidence found) throws SQLException {
+    void recordLoss(Session session, String slot, long registeredAt, String lossJson) throws SQLException {
         prepareWrite(session);
         for (Names names : outboxes) {
             if (names.writable().contains("receipt")) {
-                session.list(
-                        LOSS.formatted(names.slots()),
-                        row -> true,
-                        ReceiptJson.loss(found.cluster(), found.loss()),
-                        slot,
-                        Continuity.text(registeredAt));
+                session.list(LOSS.formatted(names.slots()), row -> true, lossJson, slot, Continuity.text(registeredAt));
             }
         }
     }

@@ -66,7 +66,8 @@ record StartCheck(
             check = new StartCheck(continuity.stored(), server, registry, kafka, decision);
             probed = probe.wasUsed();
         }
-        check.throwUnlessReadable(settings);
+        check.throwUnlessReadable(
+                settings, detector.map(LossDetector::shortfalls).orElse(""));
         if (check.kafka.kafka() == GapRule.Kafka.LOST) {
             // The check passed, so the slot still holds every event that Kafka lost, and they will be delivered again.
             detector.ifPresent(LossDetector::reset);
@@ -81,7 +82,7 @@ record StartCheck(
         return check;
     }
 
-    private void throwUnlessReadable(StreamSettings settings) throws SQLException {
+    private void throwUnlessReadable(StreamSettings settings, String shortfalls) throws SQLException {
         String waiting = "Waiting to read slot " + settings.slot() + ": ";
         if (decision instanceof Decision.Wait wait) {
             throw new RetriableException(wait.code().message(waiting + wait.reason() + "."));
@@ -93,13 +94,17 @@ record StartCheck(
                     waiting + "Kafka has not answered for every partition that it was delivered to.");
         }
         if (decision instanceof Fail fail) {
-            if (kafka.kafka() == GapRule.Kafka.LOST && fail.code() != TaskCode.OFFSET_OF_ANOTHER_SERVER) {
+            boolean recorded = server.registration()
+                    .flatMap(SlotRow::receipt)
+                    .filter(receipt -> receipt.loss().equals(kafka.loss()))
+                    .isPresent();
+            if (kafka.kafka() == GapRule.Kafka.LOST && !recorded && fail.code() != TaskCode.OFFSET_OF_ANOTHER_SERVER) {
                 try (Session session = Session.plain(settings)) {
                     registry.recordLoss(
                             session,
                             settings.slot(),
                             server.registration().orElseThrow().registered(),
-                            kafka);
+                            ReceiptJson.loss(kafka.cluster(), kafka.loss(), shortfalls));
                 }
             }
             throw failure(settings, fail, registry, server.registration());

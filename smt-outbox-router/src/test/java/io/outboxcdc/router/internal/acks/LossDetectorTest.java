@@ -25,6 +25,10 @@ class LossDetectorTest implements Logs {
 
     private Optional<String> topicId = Optional.of("first");
     private long truncatedTo = Long.MAX_VALUE;
+    /** Empty if the current leader is the broker that answers. */
+    private Optional<Map<TopicPartition, Long>> currentLeader = Optional.empty();
+
+    private long logStart;
 
     @BeforeEach
     void acknowledgeAndCommitOffsetNine() {
@@ -62,6 +66,58 @@ class LossDetectorTest implements Logs {
     }
 
     @Test
+    void aFormerLeaderThatKeepsAnsweringIsNoLoss() {
+        acknowledge(3, 11);
+        currentLeader = Optional.of(Map.of(PARTITION, 13L));
+
+        assertThat(check(new End(11, 1))).isFalse();
+
+        assertThat(detector.loss()).isEmpty();
+    }
+
+    @Test
+    void aLossCountsOnceTheInSyncReplicasConfirmIt() {
+        currentLeader = Optional.of(Map.of());
+        assertThat(check(new End(5, 2))).isFalse();
+        assertThat(detector.loss()).isEmpty();
+
+        currentLeader = Optional.empty();
+        assertThat(check(new End(5, 2))).isTrue();
+        assertThat(detector.loss()).isPresent();
+    }
+
+    @Test
+    void aSuccessorDisprovesTheVerdictOfAStaleLeader() {
+        acknowledge(3, 11);
+        check(new End(11, 1));
+
+        assertThat(isDisprovedBy(new End(13, 1))).isFalse();
+        assertThat(isDisprovedBy(new End(11, 2))).isFalse();
+        assertThat(isDisprovedBy(new End(13, 2))).isTrue();
+    }
+
+    @Test
+    void afterAnElectionOnlyTheOriginalRecordsDisproveALoss() {
+        check(new End(5, 2));
+
+        truncatedTo = 5;
+        assertThat(isDisprovedBy(new End(500, 3))).as("refilled").isFalse();
+        truncatedTo = 400;
+        logStart = 400;
+        assertThat(isDisprovedBy(new End(500, 3))).as("refilled and expired").isFalse();
+        logStart = 0;
+        assertThat(isDisprovedBy(new End(500, 3))).isTrue();
+    }
+
+    @Test
+    void nothingDisprovesALossOnceAnOffsetWasReused() {
+        check(new End(5, 1));
+        acknowledge(3, 5);
+
+        assertThat(isDisprovedBy(new End(500, 3))).isFalse();
+    }
+
+    @Test
     void anUnavailablePartitionIsUndecided() {
         assertThat(check()).isFalse();
 
@@ -90,6 +146,12 @@ class LossDetectorTest implements Logs {
         assertThat(successor.loss()).isPresent();
     }
 
+    private boolean isDisprovedBy(End now) {
+        assertThat(detector.loss()).isPresent();
+        answers = new ArrayDeque<>(List.of(now));
+        return new LossDetector(this).disproves(detector.shortfalls());
+    }
+
     private void acknowledge(long sequence, long offset) {
         detector.acknowledged(sequence, new RecordMetadata(PARTITION, offset, 0, 0, 0, 0));
     }
@@ -114,6 +176,19 @@ class LossDetectorTest implements Logs {
         return answers.isEmpty()
                 ? Map.of()
                 : Map.of(PARTITION, answers.size() > 1 ? answers.remove() : answers.element());
+    }
+
+    @Override
+    public Map<TopicPartition, Long> confirmedEnds(Set<TopicPartition> partitions, Duration timeout) {
+        return partitions.isEmpty()
+                ? Map.of()
+                : currentLeader.orElseGet(
+                        () -> Map.of(PARTITION, answers.element().offset()));
+    }
+
+    @Override
+    public Optional<Long> start(TopicPartition partition, Duration timeout) {
+        return Optional.of(logStart);
     }
 
     @Override

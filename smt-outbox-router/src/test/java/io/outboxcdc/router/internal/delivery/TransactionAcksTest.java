@@ -162,6 +162,16 @@ class TransactionAcksTest extends MockProducer<byte[], byte[]> implements Logs {
     }
 
     @Override
+    public Map<TopicPartition, Long> confirmedEnds(Set<TopicPartition> partitions, Duration timeout) {
+        return Map.of();
+    }
+
+    @Override
+    public Optional<Long> start(TopicPartition partition, Duration timeout) {
+        return Optional.of(0L);
+    }
+
+    @Override
     public Map<TopicPartition, Long> surviving(Map<TopicPartition, End> earlier, Duration timeout) {
         throw new AssertionError("No leader has changed.");
     }
