@@ -59,8 +59,16 @@ class SchemaUpgradeIT extends EachPostgresVersion {
             ORDER BY 1""";
 
     @ParameterizedTest
-    @CsvSource({"0.1.0,command", "0.2.0,command", "0.3.0,command", "0.1.0,scripts", "0.3.0,scripts"})
-    void anUnversionedInstallationKeepsItsSettings(String release, String means) throws Exception {
+    @CsvSource({
+        "0.1.0,command",
+        "0.2.0,command",
+        "0.3.0,command",
+        "0.4.0,command",
+        "0.1.0,scripts",
+        "0.3.0,scripts",
+        "0.4.0,scripts"
+    })
+    void anInstallationKeepsItsSettings(String release, String means) throws Exception {
         SqlScripts scripts =
                 released(release).with("outbox.topic_prefix", "a.").with("outbox.publish_created_at", "on");
         for (Map.Entry<String, String> setting : SETTINGS.entrySet()) {
@@ -140,11 +148,12 @@ class SchemaUpgradeIT extends EachPostgresVersion {
         assertThat(database.query("SELECT id FROM outbox")).hasSize(database.insertsInSlot());
     }
 
-    @Test
-    void olderScriptsOverANewerInstallationAreNoticed() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"0.3.0", "0.4.0"})
+    void olderScriptsOverANewerInstallationAreNoticed(String release) throws Exception {
         database.apply();
 
-        database.install(released("0.3.0"));
+        database.install(released(release));
 
         assertThat(SchemaRun.of(database, "status").exits(3).at("/outbox/status"))
                 .isEqualTo("outdated");
