@@ -78,7 +78,8 @@ class SupportedVersionsIT {
         "3.9.2, 3.2.2.Final",
         "4.0.2, current",
         "4.1.1, current",
-        "4.2.2, 3.4.3.Final"
+        "4.2.2, 3.4.3.Final",
+        "4.2.2, 3.7.1.Final"
     })
     void theConnectorResumesInsideATransaction(String connect, String debezium) throws Exception {
         ConnectorVariant connector = prepare(connect, debezium);
