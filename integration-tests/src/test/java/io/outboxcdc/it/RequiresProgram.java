@@ -43,7 +43,7 @@ public @interface RequiresProgram {
             }
             String reason = "Not on the PATH: " + String.join(", ", missing);
             if ("true".equals(System.getenv("CI")) && annotation.orElseThrow().installedInCi()) {
-                throw new IllegalStateException(reason + ". Install it in .ci/run.");
+                throw new IllegalStateException(reason + ". Install it in .ci/install.");
             }
             return ConditionEvaluationResult.disabled(reason);
         }

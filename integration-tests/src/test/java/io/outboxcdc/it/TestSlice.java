@@ -2,6 +2,7 @@ package io.outboxcdc.it;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -19,16 +20,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Limits the classes that {@code .ci/slice} has chosen to a few methods each, and starts none once the time is up. */
-public final class TestSlice implements ExecutionCondition {
+/** Limits the classes that {@code .ci/slice} has chosen to a few methods each, and starts none once the time is up and one has run. */
+public final class TestSlice implements ExecutionCondition, BeforeTestExecutionCallback {
 
     private static final int METHODS_PER_CLASS = 4;
     private static final Duration LAST_CLASS_START = Duration.ofSeconds(50);
     private static final Duration LAST_TEST_START = Duration.ofSeconds(80);
     private static final Set<String> OTHER_TIERS = Set.of("ci", "smoke", "benchmark", "docker", "faults");
+
+    private final AtomicBoolean ranOne = new AtomicBoolean();
+
+    @Override
+    public void beforeTestExecution(ExtensionContext context) {
+        ranOne.set(true);
+    }
 
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
@@ -37,8 +46,9 @@ public final class TestSlice implements ExecutionCondition {
             return ConditionEvaluationResult.enabled("No slice applies");
         }
         Optional<Method> method = context.getTestMethod();
-        if (ManagementFactory.getRuntimeMXBean().getUptime()
-                > (method.isPresent() ? LAST_TEST_START : LAST_CLASS_START).toMillis()) {
+        if (ranOne.get()
+                && ManagementFactory.getRuntimeMXBean().getUptime()
+                        > (method.isPresent() ? LAST_TEST_START : LAST_CLASS_START).toMillis()) {
             return ConditionEvaluationResult.disabled("The slice's time is up");
         }
         Class<?> type = context.getRequiredTestClass();
