@@ -105,6 +105,7 @@ class ConvertersIT extends OperatedPipeline {
     }
 
     @Test
+    @Tag("ci")
     void aConverterThatFitsNoRowFailsTheTaskAndLosesNothingEvenIfErrorsAreTolerated() throws Exception {
         ConvertedOutbox unfit = new ConvertedOutbox(pipeline.stack(), topics, "unfit")
                 .start("jsonb", "value.converter=BinaryDataConverter errors.tolerance=all");

@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A worker whose private fields differ from Apache Kafka's, as those of a fork or a later release may. */
-@Tag("full")
+@Tag("ci")
 class DeliveryGuardIT {
 
     private static final Duration SOON = Duration.ofMinutes(2);

@@ -97,6 +97,7 @@ class HarmlessOperationsIT extends OperatedPipeline {
 
     @ParameterizedTest
     @ValueSource(strings = {"", STOCK})
+    @Tag("ci")
     void aMisspelledColumnLosesNothingEvenIfErrorsAreTolerated(String settings) throws Exception {
         deploy(settings + " errors.tolerance=all transforms.outbox.table.fields.additional.placement=tenannt:header");
         UUID id = shop.insert("a", "1");
@@ -108,6 +109,7 @@ class HarmlessOperationsIT extends OperatedPipeline {
     }
 
     @Test
+    @Tag("ci")
     void aRowThatCannotBeKeptIsNotSkippedEvenIfErrorsAreTolerated() throws Exception {
         deploy(STOCK + SMALL + " errors.tolerance=all");
         assertFlows();

@@ -82,6 +82,7 @@ class RelayFaultsIT {
     }
 
     @Test
+    @Tag("ci")
     void anInstanceThatWasFrozenIsFencedWhenItGoesOn() throws Exception {
         undergo("frozen", Duration.ofSeconds(20), (relays, random) -> {
             // One that has just been thawed has no shard at first, which others could take.
@@ -134,6 +135,7 @@ class RelayFaultsIT {
     }
 
     @Test
+    @Tag("ci")
     void anInstanceThatDiesBetweenTheTwoCommitsLeavesNoRepeat() throws Exception {
         OutboxTable outbox = stack.outbox();
         UUID event = outbox.insert(OutboxRow.of("between"));

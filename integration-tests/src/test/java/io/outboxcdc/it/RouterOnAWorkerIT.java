@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** The router's options on a real worker, each in the configuration that shows it, all side by side. */
-@Tag("full")
+@Tag("ci")
 class RouterOnAWorkerIT {
 
     private static final Duration SOON = Duration.ofMinutes(3);

@@ -188,7 +188,7 @@ class StalledTaskIT {
     }
 
     @Test
-    @Tag("full")
+    @Tag("ci")
     void aSlotInvalidatedUnderTheTaskFailsIt() throws Exception {
         try (OutboxPipeline pipeline =
                 OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
