@@ -12,11 +12,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -26,8 +26,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 @RequiresProgram({"curl", "tar"})
 @Tag("full")
 class ArtifactsIT {
-
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     @TempDir
     private static Path pluginPath;

@@ -65,8 +65,7 @@ abstract class BillingPipeline extends OperatedPipeline {
     static UUID consumed() throws Exception {
         UUID id = invoice("consumed");
         ConsumerRecord<byte[], byte[]> record = topics.await(TOPIC, id, SOON);
-        try (Admin admin =
-                Admin.create(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()))) {
+        try (Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers())) {
             for (String group : List.of("mail", "ledger", "shipping")) {
                 OffsetAndMetadata next = new OffsetAndMetadata(record.offset() + (group.equals("ledger") ? 0 : 1));
                 admin.alterConsumerGroupOffsets(group, Map.of(new TopicPartition(TOPIC, record.partition()), next))

@@ -8,7 +8,6 @@ import org.awaitility.Awaitility;
 
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -93,11 +92,7 @@ record ConvertedOutbox(LocalStack stack, Topics topics, String name) {
 
     void run(String command) throws Exception {
         Outboxctl run = Outboxctl.startWith(
-                Map.of(
-                        "JDBC_URL", stack.postgres().jdbcUrl(),
-                        "KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers(),
-                        "CONNECT_URL", stack.connectUrl().toString()),
-                command.strip().split(" ", -1));
+                TestStacks.environment(stack), command.strip().split(" ", -1));
         assertThat(run.awaitExit(SOON)).as(run.everything()).isZero();
     }
 

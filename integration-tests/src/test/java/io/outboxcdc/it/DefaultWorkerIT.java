@@ -19,14 +19,13 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** At-least-once on a worker with Connect's defaults, which stores offsets, and so advances the slot, once a minute. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DefaultWorkerIT {
-
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     /** Connect's defaults for the timing and delivery settings that the shipped worker file and the local stack change. */
     private static final Map<String, String> CONNECT_DEFAULTS = Map.of(
@@ -134,14 +133,6 @@ class DefaultWorkerIT {
 
     private static Outboxctl status() throws Exception {
         LocalStack stack = pipeline.stack();
-        return Outboxctl.startWith(
-                Map.of(
-                        "JDBC_URL",
-                        stack.postgres().jdbcUrl(),
-                        "CONNECT_URL",
-                        stack.connectUrl().toString(),
-                        "KAFKA_BOOTSTRAP_SERVERS",
-                        stack.bootstrapServers()),
-                "status");
+        return Outboxctl.startWith(TestStacks.environment(stack), "status");
     }
 }

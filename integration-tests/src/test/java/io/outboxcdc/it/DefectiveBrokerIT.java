@@ -19,9 +19,9 @@ import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,7 +32,6 @@ class DefectiveBrokerIT {
 
     private static final String CODE = "[KAFKA_20734]";
     private static final String TOPIC = "outbox.event.order";
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     @Test
     void theWarningClearsWhenItsAdviceIsFollowedAndNoEventIsLost(@TempDir Path home) throws Exception {
@@ -131,15 +130,7 @@ class DefectiveBrokerIT {
     }
 
     private static String run(LocalStack stack, String... arguments) throws Exception {
-        Outboxctl run = Outboxctl.startWith(
-                Map.of(
-                        "JDBC_URL",
-                        stack.postgres().jdbcUrl(),
-                        "CONNECT_URL",
-                        stack.connectUrl().toString(),
-                        "KAFKA_BOOTSTRAP_SERVERS",
-                        stack.bootstrapServers()),
-                arguments);
+        Outboxctl run = Outboxctl.startWith(TestStacks.environment(stack), arguments);
         assertThat(run.awaitExit(SOON)).as(run::everything).isZero();
         return run.output();
     }

@@ -20,13 +20,13 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,7 +34,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("ci")
 class DeliveryGuardIT {
 
-    private static final Duration SOON = Duration.ofMinutes(2);
     private static final String CODE = "DELIVERY_GUARD_UNAVAILABLE";
     private static final String OPTION = "delivery.guard.required";
 

@@ -143,11 +143,6 @@ class LargeTransactionIT {
 
     private static Outboxctl status(WatchedPipeline watched, String... arguments) throws Exception {
         LocalStack stack = watched.pipeline().stack();
-        return Outboxctl.startWith(
-                Map.of(
-                        "JDBC_URL", stack.postgres().jdbcUrl(),
-                        "CONNECT_URL", stack.connectUrl().toString(),
-                        "KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers()),
-                arguments);
+        return Outboxctl.startWith(TestStacks.environment(stack), arguments);
     }
 }

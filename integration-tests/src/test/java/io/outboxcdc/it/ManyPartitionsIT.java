@@ -80,7 +80,7 @@ class ManyPartitionsIT {
     }
 
     private static void createTopics(LocalStack stack) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", stack.bootstrapServers()))) {
+        try (Admin admin = TestStacks.admin(stack.bootstrapServers())) {
             admin.createTopics(IntStream.range(0, TOPICS)
                             .mapToObj(topic -> new NewTopic(PREFIX + topic, 30, (short) 1)
                                     .configs(topic == LIMITED ? Map.of("max.message.bytes", "60000") : Map.of()))

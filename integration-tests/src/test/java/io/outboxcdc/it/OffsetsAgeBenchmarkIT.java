@@ -56,8 +56,7 @@ class OffsetsAgeBenchmarkIT {
     void monitoringAndRestartsDoNotSlowDownWithAge(@TempDir Path folder) throws Exception {
         try (OutboxPipeline pipeline =
                         OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
-                Admin admin = Admin.create(
-                        Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()))) {
+                Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers())) {
             LocalStack stack = pipeline.stack();
             long fresh = medianRestartMillis(stack);
 

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Map;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,7 +28,6 @@ import static org.awaitility.Awaitility.await;
 class PartitionMoveUnderLoadIT {
 
     private static final int SOME = 650;
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final Duration AFTER_A_RESTART = Duration.ofMinutes(5);
 
     /** With a connector that is down, all rows are decoded when the tables have changed places already. */

@@ -33,6 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -44,7 +45,6 @@ import static org.awaitility.Awaitility.await;
 @TestInstance(Lifecycle.PER_CLASS)
 abstract class PipelineContract {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final Duration AFTER_A_RESTART = Duration.ofMinutes(5);
     private static final int ROWS_BEFORE_THE_CONNECTOR = 50;
     private static final ObjectMapper JSON = new ObjectMapper();

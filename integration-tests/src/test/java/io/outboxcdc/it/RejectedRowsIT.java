@@ -146,8 +146,7 @@ class RejectedRowsIT {
     }
 
     private static void createTopic(String topic, Map<String, String> settings) throws Exception {
-        try (Admin admin =
-                Admin.create(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()))) {
+        try (Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers())) {
             admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(settings)))
                     .all()
                     .get();

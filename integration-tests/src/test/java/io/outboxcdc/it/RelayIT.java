@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -34,8 +35,6 @@ import static org.awaitility.Awaitility.await;
 /** What the relay promises for single events. What would break: an event that is skipped, or one that stops the others. */
 @Tag("ci")
 class RelayIT {
-
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     @TempDir
     private static Path folder;
@@ -104,8 +103,7 @@ class RelayIT {
 
     @Test
     void anEventThatTheTopicDoesNotTakeStopsItsAggregateOnlyUntilItIsTaken() throws Exception {
-        try (Admin admin =
-                Admin.create(Map.of("bootstrap.servers", stack.parts().bootstrapServers()))) {
+        try (Admin admin = TestStacks.admin(stack.parts().bootstrapServers())) {
             admin.createTopics(List.of(new NewTopic("outbox.event.small", 1, (short) 1)
                             .configs(Map.of("max.message.bytes", "2000"))))
                     .all()
@@ -231,8 +229,7 @@ class RelayIT {
     void aTopicThatIsDeletedIsMadeAgainAndTheOthersFlow() throws Exception {
         stack.relay("deleted", Map.of("kafka.max.block.ms", "5000", "kafka.transaction.timeout.ms", "3000"));
         topics.await("outbox.event.deleted", outbox.insert(OutboxRow.of("deleted")), SOON);
-        try (Admin admin =
-                Admin.create(Map.of("bootstrap.servers", stack.parts().bootstrapServers()))) {
+        try (Admin admin = TestStacks.admin(stack.parts().bootstrapServers())) {
             admin.deleteTopics(List.of("outbox.event.deleted")).all().get();
             await().atMost(SOON).until(() -> !admin.listTopics().names().get().contains("outbox.event.deleted"));
 

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,7 +29,6 @@ import static org.awaitility.Awaitility.await;
 @SuppressWarnings("NullAway.Init") // before all tests
 class RelayLimitsIT {
 
-    private static final Duration SOON = Duration.ofMinutes(2);
     private static final TableName TABLE = new TableName("Billing EU", "Events");
 
     private static RelayStack stack;

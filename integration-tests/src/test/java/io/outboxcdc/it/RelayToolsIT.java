@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static io.outboxcdc.it.VerifyRun.CLEAN;
 import static io.outboxcdc.it.VerifyRun.NOT_CLEAN;
 import static io.outboxcdc.it.VerifyRun.UNDECIDED;
@@ -33,8 +34,6 @@ import static org.awaitility.Awaitility.await;
 /** The tools that go by slots, where there is none because the relay publishes. */
 @Tag("full")
 class RelayToolsIT {
-
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     @TempDir
     private static Path logs;

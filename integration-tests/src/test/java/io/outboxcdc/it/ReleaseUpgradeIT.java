@@ -24,12 +24,12 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -41,7 +41,6 @@ import static org.awaitility.Awaitility.await;
 @EnumSource(ReleasedBuild.class)
 class ReleaseUpgradeIT {
 
-    private static final Duration SOON = Duration.ofMinutes(2);
     private static final String TOPIC = "outbox.event.order";
     private static final String CONNECTOR_FILE = "connector-configs/outbox-connector.json";
     private static final String SQL_OBJECTS = """
@@ -277,15 +276,7 @@ class ReleaseUpgradeIT {
         await().atMost(SOON)
                 .until(() -> outbox.text(waiting + " WHERE outbox_slots_behind(altered_lsn) IS NULL"), "1"::equals);
 
-        Outboxctl maintain = Outboxctl.startWith(
-                Map.of(
-                        "JDBC_URL",
-                        stack.postgres().jdbcUrl(),
-                        "KAFKA_BOOTSTRAP_SERVERS",
-                        stack.bootstrapServers(),
-                        "CONNECT_URL",
-                        stack.connectUrl().toString()),
-                "maintain");
+        Outboxctl maintain = Outboxctl.startWith(TestStacks.environment(stack), "maintain");
 
         assertThat(maintain.awaitExit(SOON)).as(maintain.everything()).isZero();
         assertThat(outbox.text(waiting)).isEqualTo("0");

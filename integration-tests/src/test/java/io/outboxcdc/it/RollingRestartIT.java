@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +32,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("faults")
 class RollingRestartIT {
 
-    private static final Duration SOON = Duration.ofMinutes(2);
     private static final int EVENTS_PER_TRANSACTION = 20;
 
     /** The local stack shortens these timeouts. */
@@ -59,8 +59,7 @@ class RollingRestartIT {
                 .withWorkerSettings(SHIPPED_WORKER);
         try (OutboxPipeline pipeline =
                         OutboxPipeline.start(options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
-                Admin admin = Admin.create(
-                        Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()));
+                Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
                 Topics topics = new Topics(pipeline.stack())) {
             LocalStack stack = pipeline.stack();
             OutboxTable outbox = new OutboxTable(stack.postgres());

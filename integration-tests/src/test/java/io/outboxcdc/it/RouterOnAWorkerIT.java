@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,7 +38,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("ci")
 class RouterOnAWorkerIT {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final Duration AFTER_A_RESTART = Duration.ofMinutes(5);
     private static final String ROUTER = ConnectorVariant.ROUTER;
     private static final ObjectMapper JSON =

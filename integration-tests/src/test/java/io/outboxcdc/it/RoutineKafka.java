@@ -31,7 +31,7 @@ final class RoutineKafka implements AutoCloseable {
     private final KafkaProducer<byte[], byte[]> producer;
 
     RoutineKafka(String servers) {
-        admin = Admin.create(Map.of("bootstrap.servers", servers));
+        admin = TestStacks.admin(servers);
         consumer = new KafkaConsumer<>(
                 Map.of(
                         "bootstrap.servers",

@@ -20,12 +20,12 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,8 +35,6 @@ import static org.awaitility.Awaitility.await;
  */
 @Tag("full")
 class RunningPipelineIT {
-
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     private static final String WAITING_COMMITS =
             " FROM pg_stat_activity WHERE usename = 'visitor' AND wait_event = 'SyncRep'";

@@ -21,11 +21,11 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,7 +33,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class SharedChecksIT {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final ConnectorVariant TENANTS = ConnectorVariant.named("tenants")
             .with("table.include.list", "t\\d\\.outbox")
             .with("transforms.outbox.table.include.list", "t\\d\\.outbox")
@@ -113,8 +112,7 @@ class SharedChecksIT {
 
     @Test
     void bothReportATopicThatRejectsLargeRecords() throws Exception {
-        try (Admin admin =
-                Admin.create(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()))) {
+        try (Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers())) {
             admin.createTopics(List.of(new NewTopic("outbox.event.small", 1, (short) 1)
                             .configs(Map.of("max.message.bytes", "65536"))))
                     .all()

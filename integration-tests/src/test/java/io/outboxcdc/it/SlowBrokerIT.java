@@ -1,7 +1,6 @@
 package io.outboxcdc.it;
 
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.Tag;
@@ -57,8 +56,7 @@ class SlowBrokerIT {
         ClientQuotaAlteration quota = new ClientQuotaAlteration(
                 new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, TASKS_PRODUCER)),
                 List.of(new ClientQuotaAlteration.Op("producer_byte_rate", BYTES_PER_SECOND)));
-        try (Admin admin =
-                Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, pipeline.bootstrapServers()))) {
+        try (Admin admin = TestStacks.admin(pipeline.bootstrapServers())) {
             admin.alterClientQuotas(List.of(quota)).all().get();
         }
     }

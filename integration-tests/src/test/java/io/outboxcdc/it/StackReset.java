@@ -80,7 +80,7 @@ final class StackReset {
     }
 
     private static void removeTopics(String bootstrapServers) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrapServers))) {
+        try (Admin admin = TestStacks.admin(bootstrapServers)) {
             List<String> topics = admin.listTopics().names().get().stream()
                     .filter(topic -> !topic.startsWith(WORKER_TOPICS))
                     .toList();

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -39,7 +40,6 @@ import static org.awaitility.Awaitility.await;
 /** A task that cannot read its slot or write to a topic recovers or fails with the cause. */
 class StalledTaskIT {
 
-    private static final Duration SOON = Duration.ofMinutes(2);
     private static final String NAME = OutboxPipeline.CONNECTOR;
 
     @Test
@@ -258,6 +258,6 @@ class StalledTaskIT {
     }
 
     private static Admin admin(LocalStack stack) {
-        return Admin.create(Map.of("bootstrap.servers", stack.bootstrapServers()));
+        return TestStacks.admin(stack.bootstrapServers());
     }
 }

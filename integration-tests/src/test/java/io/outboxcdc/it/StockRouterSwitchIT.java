@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -26,7 +26,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("ci")
 class StockRouterSwitchIT {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final String NAME = "switched";
     private static final String TOPIC = "outbox.event." + NAME;
     private static final String ROUTER = ConnectorVariant.ROUTER;

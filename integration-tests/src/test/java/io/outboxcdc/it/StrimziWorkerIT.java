@@ -11,17 +11,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
+
 /** A worker as the resources for Strimzi make it, without Kubernetes. What would break: the first event on a cluster. */
 @Tag("full")
 class StrimziWorkerIT {
-
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     @Test
     void eventsArriveWithTheSettingsOfTheResourcesAndThePluginWhereTheBuildLaysIt(@TempDir Path plugins)

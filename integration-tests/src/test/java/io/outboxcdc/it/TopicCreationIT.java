@@ -43,8 +43,7 @@ class TopicCreationIT {
                                         Map.of()),
                         GivenDatabaseConsent.NONE,
                         StartupProgress.SILENT);
-                Admin admin = Admin.create(
-                        Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()));
+                Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
                 Topics topics = new Topics(pipeline.stack())) {
             LocalStack stack = pipeline.stack();
             OutboxTable outbox = new OutboxTable(stack.postgres());

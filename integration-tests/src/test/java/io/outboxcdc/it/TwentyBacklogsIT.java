@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -36,7 +37,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("alone")
 class TwentyBacklogsIT {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final int BACKLOG = 30_000;
     private static final List<String> CONNECTORS =
             IntStream.range(0, 20).mapToObj(number -> "backlog_" + number).toList();
@@ -48,8 +48,7 @@ class TwentyBacklogsIT {
                 .withWorkerSettings(Map.of("session.timeout.ms", "10000", "rebalance.timeout.ms", "20000"));
         try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
                         options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
-                Admin admin = Admin.create(
-                        Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()));
+                Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
                 Topics topics = new Topics(pipeline.stack())) {
             LocalStack stack = pipeline.stack();
             OutboxTable outbox = new OutboxTable(stack.postgres());

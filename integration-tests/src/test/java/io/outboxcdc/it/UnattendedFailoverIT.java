@@ -16,19 +16,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Two instances of {@code slot recover --watch} repair a failover to a lagging standby that has no slot. */
 @Tag("full")
 class UnattendedFailoverIT {
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final String TOPIC = "outbox.event.order";
     private static final OutboxRow ROW = OutboxRow.of("order");
 

@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -34,7 +34,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class UnusualSetupsIT {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final String ROUTER = ConnectorVariant.ROUTER;
     private static final String DEAD_LETTERS = "outbox.dead-letter";
     private static final ObjectMapper JSON = new ObjectMapper();

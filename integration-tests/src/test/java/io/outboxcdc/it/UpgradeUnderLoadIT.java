@@ -13,12 +13,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,7 +27,6 @@ import static org.awaitility.Awaitility.await;
 @RequiresProgram({"git", "tar", "mvn"})
 class UpgradeUnderLoadIT {
 
-    private static final Duration SOON = Duration.ofMinutes(2);
     private static final String ORDERS = "outbox.event.order";
     private static final String LETTERS = "outbox.dead-letter";
 
@@ -220,15 +219,7 @@ class UpgradeUnderLoadIT {
     }
 
     private String run(int exitCode, String line) throws Exception {
-        Outboxctl run = Outboxctl.startWith(
-                Map.of(
-                        "JDBC_URL",
-                        stack.postgres().jdbcUrl(),
-                        "KAFKA_BOOTSTRAP_SERVERS",
-                        stack.bootstrapServers(),
-                        "CONNECT_URL",
-                        stack.connectUrl().toString()),
-                line.split(" "));
+        Outboxctl run = Outboxctl.startWith(TestStacks.environment(stack), line.split(" "));
         assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exitCode);
         return run.output();
     }

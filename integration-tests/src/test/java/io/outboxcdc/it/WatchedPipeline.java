@@ -16,7 +16,6 @@ import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -191,8 +190,7 @@ final class WatchedPipeline implements AutoCloseable {
     /** Commits the first event of a topic for a group of consumers, as soon as the topic is there. */
     void commitFirst(String group, String topic) {
         TopicPartition first = new TopicPartition(topic, 0);
-        try (Admin admin = Admin.create(Map.of(
-                AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, pipeline.stack().bootstrapServers()))) {
+        try (Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers())) {
             await().atMost(Duration.ofMinutes(2))
                     .until(() -> admin.listTopics().names().get().contains(topic));
             admin.alterConsumerGroupOffsets(group, Map.of(first, new OffsetAndMetadata(1)))

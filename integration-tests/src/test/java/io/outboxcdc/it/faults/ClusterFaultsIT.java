@@ -1,13 +1,13 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.client.ledger.Aggregate;
+import io.outboxcdc.it.TestStacks;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StackWorker;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -164,7 +164,6 @@ class ClusterFaultsIT extends PipelineTrials {
     }
 
     private Admin admin() {
-        return Admin.create(
-                Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, stack.stack().bootstrapServers()));
+        return TestStacks.admin(stack.stack().bootstrapServers());
     }
 }

@@ -13,11 +13,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -28,7 +28,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ConnectorUpgradeIT {
 
     private static final String PAGE = "docs/how-to/upgrade.md";
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final Pattern UNKNOWN_SETTING = Pattern.compile("unknown setting ([\\w.]+)");
 
     /** Of the shipped files, which the earlier Debezium does not declare. */

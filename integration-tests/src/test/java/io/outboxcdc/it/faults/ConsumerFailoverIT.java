@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.outboxcdc.client.inbox.InboxConsumer;
 import io.outboxcdc.client.inbox.InboxConsumerBuilder;
 import io.outboxcdc.it.SharedPipeline;
+import io.outboxcdc.it.TestStacks;
 import io.outboxcdc.sql.SqlScripts;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -56,7 +57,7 @@ class ConsumerFailoverIT {
     @BeforeAll
     static void startKafka() {
         pipeline = SharedPipeline.startWithoutConnector();
-        admin = Admin.create(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()));
+        admin = TestStacks.admin(pipeline.stack().bootstrapServers());
     }
 
     @AfterAll

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,7 +28,6 @@ import static org.awaitility.Awaitility.await;
 class FailoverIT {
 
     private static final String PAGE = "docs/how-to/fail-over.md";
-    private static final Duration SOON = Duration.ofMinutes(2);
 
     private static final int NOBODY = 1;
 

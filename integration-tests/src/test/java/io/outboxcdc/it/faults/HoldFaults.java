@@ -22,13 +22,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Strict order while one event in a hundred is invalid, an operator redrives, and the worker and the database are killed. */
 record HoldFaults(FaultStack stack, Profile profile) {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final int AGGREGATES = 50;
     private static final String TOPIC = "outbox.event.held";
 

@@ -10,10 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,7 +25,6 @@ import static org.awaitility.Awaitility.await;
 class RestoreIT {
 
     private static final PostgresVersion VERSION = PostgresVersion.PG18;
-    private static final Duration SOON = Duration.ofMinutes(2);
 
     /** Transactions of four events that surely come after the backup, whatever the load does. */
     private static final int FORGOTTEN = 5;

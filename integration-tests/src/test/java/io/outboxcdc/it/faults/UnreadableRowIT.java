@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
-import java.time.Duration;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,7 +21,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class UnreadableRowIT {
 
-    private static final Duration SOON = Duration.ofMinutes(2);
     private static final String INSERT = "INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload)"
             + " VALUES (gen_random_uuid(), 'odd', '1', 'Happened', to_jsonb(%s))";
 

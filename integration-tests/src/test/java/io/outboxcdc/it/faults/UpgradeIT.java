@@ -21,9 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,7 +35,6 @@ import static org.awaitility.Awaitility.await;
 class UpgradeIT {
 
     private static final String PAGE = "docs/how-to/upgrade.md";
-    private static final Duration SOON = Duration.ofMinutes(2);
 
     private static final int READ_ONLY = 0;
     private static final int NOBODY_WRITES = 1;

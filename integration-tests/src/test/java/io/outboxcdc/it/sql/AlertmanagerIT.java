@@ -20,7 +20,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
@@ -37,7 +37,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("ci")
 class AlertmanagerIT {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final Pattern ADDRESS = Pattern.compile("Listening on\" address=(\\S+)");
     private static final ObjectMapper JSON = new ObjectMapper();
 

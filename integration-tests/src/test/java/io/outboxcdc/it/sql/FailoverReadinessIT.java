@@ -22,11 +22,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,8 +36,6 @@ import static org.awaitility.Awaitility.await;
  */
 @Tag("full")
 class FailoverReadinessIT {
-
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     @TempDir
     private Path folder;
