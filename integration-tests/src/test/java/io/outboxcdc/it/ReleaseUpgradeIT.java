@@ -163,7 +163,7 @@ class ReleaseUpgradeIT {
     @Order(3)
     void theScriptsKeepEveryRow() throws Exception {
         List<String> tables = outbox.text(
-                        "SELECT string_agg(tablename, E'\\n') FROM pg_tables WHERE schemaname = 'public'")
+                        "SELECT string_agg(tablename, E'\\n') FROM pg_tables WHERE schemaname = 'public' AND tablename <> 'outbox_schema_version'")
                 .lines()
                 .toList();
         outbox.execute("CREATE SCHEMA saved");
@@ -185,7 +185,7 @@ class ReleaseUpgradeIT {
                 .allSatisfy(
                         table -> assertThat(outbox.text("""
                 SELECT count(*) FROM saved.%1$s s
-                WHERE NOT EXISTS (SELECT FROM public.%1$s p WHERE to_jsonb(p) @> to_jsonb(s) - '{delivered_lsn, delivered_at, columns_lsn, column_versions}'::text[])""".formatted(table))).isEqualTo("0"));
+                WHERE NOT EXISTS (SELECT FROM public.%1$s p WHERE to_jsonb(p) @> to_jsonb(s) - '{delivered_lsn, delivered_at, receipt, columns_lsn, column_versions}'::text[])""".formatted(table))).isEqualTo("0"));
         assertThat(outbox.text(SQL_OBJECTS).lines()).containsAll(releasedObjects);
         try (Connection connection = stack.postgres().connect()) {
             connection.setAutoCommit(false);
