@@ -68,6 +68,10 @@ class AuditFalseAlarmIT extends AuditedDatabase {
 
         kafka.visible.clear();
         kafka.hidden.add("outbox.dead-letter");
+        assertThat(missing()).isEmpty();
+        assertThat(stage().health()).isEqualTo(Health.HEALTHY);
+
+        write("order", 1);
 
         assertThat(missing()).isEmpty();
         assertThat(stage().detail()).contains("outbox.dead-letter");

@@ -8,6 +8,7 @@ import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.operations.delivery.DeliveryRule;
 import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.slot.RemovedRecords;
+import io.outboxcdc.sql.SqlScripts;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +125,34 @@ class AuditGuessIT extends AuditedDatabase {
             assertThat(recovery.explainAbsences().uncertain()).isZero();
             assertThat(recovery.recreateSlot()).isEqualTo(lost);
         }
+    }
+
+    @Test
+    void backdatedRowsAreMissedWithTheirTopicAlthoughOnlyASweepHadReadIt() throws Exception {
+        start(SqlScripts.bundled(), 0);
+        List<String> lost = database.query(insert("order", 2, "now() - interval '3 days'"));
+        kafka.publish(ORDERS, lost);
+        settle();
+        audit = newAudit(Audit.SMALL_TABLE_BYTES);
+        settle();
+
+        kafka.visible.remove(ORDERS);
+
+        assertThat(missing()).hasSameElementsAs(lost);
+    }
+
+    @Test
+    void aTopicThatWasHiddenForAWhileIsStillMissed() throws Exception {
+        start();
+        List<String> lost = deliver(2);
+        settle();
+        kafka.visible.remove(ORDERS);
+        kafka.hidden.add(ORDERS);
+        assertThat(missing()).isEmpty();
+
+        kafka.hidden.clear();
+
+        assertThat(missing()).hasSameElementsAs(lost);
     }
 
     @Test

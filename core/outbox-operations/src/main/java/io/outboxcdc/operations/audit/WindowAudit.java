@@ -148,13 +148,12 @@ record WindowAudit(
     }
 
     /** Adds the window's rows, the released ones, and those that the loss affects. Returns how many were compared before. */
-    private long addRows(WindowComparison comparison, ReleasedEvents released, boolean exhaustive)
-            throws SQLException, InterruptedException {
+    private long addRows(WindowComparison comparison, ReleasedEvents released, boolean exhaustive) throws SQLException {
         Connection connection = store.connection();
         store.beginScan();
         // An ordinary round finds every record, and needs no explanations.
         AuditEvidence evidence = exhaustive || !loss.isEmpty()
-                ? AuditEvidence.ofAudit(connection, scope.pipeline(), scope.tables(), store.findings(), loss, log)
+                ? AuditEvidence.ofAudit(connection, scope.pipeline(), scope.tables(), store.findings(), loss)
                 : AuditEvidence.none();
         long again = 0;
         for (MappedTable table : scope.tables()) {

@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** What the audit has stored about rows, as SQL conditions. The commands read it, so that they give the audit's answer. */
 public final class AuditEvidence {
@@ -85,7 +84,7 @@ public final class AuditEvidence {
             Pipeline pipeline = outbox.pipeline();
             try {
                 LogLoss loss = LogLoss.find(connection, home.get(), pipelines.get(0), log, EventTopics.of(pipeline));
-                evidence.addCheckpoints(connection, pipeline, tables, findings, loss, log);
+                evidence.addCheckpoints(connection, pipeline, tables, findings, loss);
             } catch (AuthorizationException e) {
                 // The monitor may read topics that this user does not need.
                 return evidence;
@@ -107,12 +106,11 @@ public final class AuditEvidence {
             Pipeline pipeline,
             List<MappedTable> tables,
             AuditFindingsTable findings,
-            LogLoss loss,
-            TopicLog log)
+            LogLoss loss)
             throws SQLException {
         AuditEvidence evidence = new AuditEvidence();
         evidence.addFindings(connection, findings);
-        evidence.addCheckpoints(connection, pipeline, tables, findings, loss, log);
+        evidence.addCheckpoints(connection, pipeline, tables, findings, loss);
         return evidence;
     }
 
@@ -147,14 +145,13 @@ public final class AuditEvidence {
             Pipeline pipeline,
             List<MappedTable> tables,
             AuditFindingsTable findings,
-            LogLoss loss,
-            TopicLog log)
+            LogLoss loss)
             throws SQLException {
         Checkpoints compared = Checkpoints.ofAnyRouting(connection, tables, findings.pipeline());
         if (!loss.isEmpty()) {
-            conditions.put(Fact.LOST_BY_KAFKA, lostRows(connection, pipeline, tables, findings, loss, log));
+            conditions.put(Fact.LOST_BY_KAFKA, lostRows(connection, pipeline, tables, findings, loss));
         }
-        String repairs = Checkpoints.repairs(connection, tables);
+        String repairs = CheckpointQuery.repairs(connection, tables);
         Function<Row, String> original = row -> "(" + row.xact() + " IN (" + repairs + ")) IS NOT TRUE";
         if (!compared.isEmpty()) {
             search = compared.search();
@@ -177,12 +174,9 @@ public final class AuditEvidence {
             Pipeline pipeline,
             List<MappedTable> tables,
             AuditFindingsTable findings,
-            LogLoss loss,
-            TopicLog log)
+            LogLoss loss)
             throws SQLException {
-        Set<String> topics = loss.lost().names().stream()
-                .filter(topic -> !log.isHidden(topic))
-                .collect(Collectors.toSet());
+        Set<String> topics = loss.lost().names();
         Function<Row, String> affected = row -> "NOT %s AND (%s OR %s)"
                 .formatted(
                         Transactions.since(row.xact(), loss.until()),

@@ -18,7 +18,7 @@ import java.util.Set;
  * about other partitions.
  *
  * @param lost their positions at the last checkpoint
- * @param since the last checkpoint at which they are intact; rows of transactions from it up to {@code until} are affected
+ * @param since the last complete checkpoint at which they are intact; rows of transactions from it up to {@code until} are affected
  * @param starts their positions at that checkpoint, as are {@code ends}
  */
 public record LogLoss(LogPositions lost, long since, long until, LogPositions starts, LogPositions ends) {
@@ -28,10 +28,12 @@ public record LogLoss(LogPositions lost, long since, long until, LogPositions st
     /** Compares Kafka with the checkpoints of the audit that is stored beside {@code home}. */
     public static LogLoss find(Connection connection, TableId home, String pipeline, TopicLog log, EventTopics topics)
             throws SQLException, InterruptedException {
+        // An incomplete checkpoint may precede the records of backdated rows without having read them.
         List<Long> newestFirst = Sql.list(
                 connection,
-                "SELECT before_xid FROM " + Sql.related(home, "audit_mark").sql()
-                        + " WHERE pipeline = ? AND xmin = written_xid ORDER BY 1 DESC",
+                "SELECT before_xid FROM (SELECT before_xid, complete, max(before_xid) OVER () AS last FROM "
+                        + Sql.related(home, "audit_mark").sql()
+                        + " WHERE pipeline = ? AND xmin = written_xid) AS mark WHERE complete OR before_xid = last ORDER BY 1 DESC",
                 row -> row.getLong(1),
                 pipeline);
         if (newestFirst.isEmpty()) {

@@ -69,7 +69,9 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
      * {@code read} has no entry for it.
      */
     public LogPositions advance(List<Range> ranges, Map<TopicPartition, Entry> read) {
-        Map<String, Map<Integer, Entry>> advanced = new TreeMap<>();
+        // A topic that is hidden or unused for a while must still be missed if it is deleted afterwards.
+        Map<String, Map<Integer, Entry>> advanced =
+                filter((id, partition, entry) -> entry.digest() != 0).topics();
         for (Range range : ranges) {
             Entry last = read.getOrDefault(range.partition(), entry(range));
             advanced.computeIfAbsent(range.topicId(), id -> new TreeMap<>())
@@ -104,7 +106,7 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
         return false;
     }
 
-    /** Whether Kafka still has what was read, apart from expiry, compaction and topics that the pipeline no longer uses. */
+    /** Whether Kafka still has what was read, apart from expiry, compaction, hidden topics and those that the pipeline no longer uses. */
     public boolean holdIn(TopicLog log, List<Range> ranges, EventTopics current)
             throws SQLException, InterruptedException {
         return lostIn(log, ranges, current, Set.of()).isEmpty();
@@ -140,9 +142,12 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
         }
         lost.addAll(unexplained(log, absent));
         Set<String> existing = ranges.stream().map(Range::topicId).collect(Collectors.toSet());
+        Set<String> deleted = topics.keySet().stream()
+                .filter(id -> !existing.contains(id) && current.contains(name(id)) && !log.isHidden(name(id)))
+                .collect(Collectors.toSet());
         return filter((id, partition, entry) -> existing.contains(id)
                 ? lost.contains(new TopicPartition(name(id), partition))
-                : current.contains(name(id)) && entry.digest() != 0);
+                : deleted.contains(id) && entry.digest() != 0);
     }
 
     @JsonIgnore

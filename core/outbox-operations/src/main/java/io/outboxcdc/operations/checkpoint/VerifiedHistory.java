@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.ToLongFunction;
@@ -68,11 +69,14 @@ public final class VerifiedHistory {
     public static VerifiedHistory of(Checkpoints candidates, TopicLog log, EventTopics topics)
             throws SQLException, InterruptedException {
         Checkpoints valid = candidates.validIn(log, topics);
-        if (valid.isEmpty() || valid.topics().isEmpty()) {
+        Set<String> read = valid.isEmpty()
+                ? Set.of()
+                : valid.topics().stream().filter(topics::contains).collect(Collectors.toSet());
+        if (read.isEmpty()) {
             return NONE;
         }
-        Map<String, Config> configs = log.configs(valid.topics());
-        return valid.topics().stream().anyMatch(topic -> TopicLog.mayCompact(configs.get(topic)))
+        Map<String, Config> configs = log.configs(read);
+        return read.stream().anyMatch(topic -> TopicLog.mayCompact(configs.get(topic)))
                 ? NONE
                 : new VerifiedHistory(valid);
     }

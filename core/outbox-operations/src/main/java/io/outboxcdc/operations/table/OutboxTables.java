@@ -129,7 +129,14 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
             return topics;
         }
         Set<String> names = new TreeSet<>();
-        topicsByType(connection, types).values().forEach(names::addAll);
+        for (MappedTable table : tables) {
+            for (String type : Sql.texts(connection, types.apply(table))) {
+                pipeline()
+                        .chain()
+                        .events(table.router(), type)
+                        .ifPresent(destination -> names.addAll(destination.topics()));
+            }
+        }
         // Deleted rows and logical messages can have types that no row has.
         if (tables.stream().allMatch(MappedTable::hasUuids)
                 && (oneEvent || pipeline().routesMessages())) {
@@ -138,22 +145,6 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
                     .forEach(names::add);
         }
         return topics.only(names);
-    }
-
-    /** The topics that each aggregate type in the tables can be routed to. */
-    public Map<String, Set<String>> topicsByType(Connection connection, Function<MappedTable, String> types)
-            throws SQLException {
-        Map<String, Set<String>> routes = new LinkedHashMap<>();
-        for (MappedTable table : sharingIds(connection)) {
-            for (String type : Sql.texts(connection, types.apply(table))) {
-                pipeline()
-                        .chain()
-                        .events(table.router(), type)
-                        .ifPresent(destination -> routes.computeIfAbsent(type, key -> new TreeSet<>())
-                                .addAll(destination.topics()));
-            }
-        }
-        return routes;
     }
 
     /** The server resolves the name, so that the search path applies and a view or a single partition can be named. */

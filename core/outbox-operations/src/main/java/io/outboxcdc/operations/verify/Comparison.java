@@ -1,12 +1,8 @@
 package io.outboxcdc.operations.verify;
 
-import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.client.ledger.Aggregate;
-import io.outboxcdc.client.ledger.Finding;
-import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Position;
 import io.outboxcdc.client.ledger.Reconciliation;
-import io.outboxcdc.client.ledger.RowLabels;
 import io.outboxcdc.client.ledger.Sequence;
 import io.outboxcdc.client.ledger.Settlement;
 import io.outboxcdc.client.ledger.Sighting;
@@ -20,7 +16,6 @@ import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.EventId;
 import io.outboxcdc.operations.topic.HeaderText;
-import io.outboxcdc.operations.verify.Absences.Absence;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +24,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,15 +34,13 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Matches rows with records in the ledger, and lets the delivery rule explain the rows that remain. Add the rows, then call
+ * Feeds rows and records to the ledger. Add the rows, then call
  * {@link #readWithheld}, then add the records. Not thread-safe.
  */
 final class Comparison implements AutoCloseable {
 
     /** The counts of one evaluation. */
     record Result(Tally tally, Absences absences) {}
-
-    private record Labelled(Finding finding, int label, long micros) {}
 
     /**
      * Stands in for the time of a row that has none. It is older than every other, yet counts as pending while no row is known to
@@ -66,12 +56,10 @@ final class Comparison implements AutoCloseable {
     private final EventIds ids;
     private final Absences beforeReading;
     private final Labels labels = new Labels();
-    private final HeldIds held = new HeldIds();
-    private final Set<String> filters = new TreeSet<>();
-    /** For each event with dead letters, whether all of them were redriven. */
-    private final Map<UUID, Boolean> redriven = new HashMap<>();
 
-    private @Nullable LetterStates letters;
+    private final Set<String> filters = new TreeSet<>();
+
+    private @Nullable Withheld withheld;
     private long oldestMicros = Long.MAX_VALUE;
     private long filtered;
     private long discarded;
@@ -122,11 +110,10 @@ final class Comparison implements AutoCloseable {
      * @param beforeXid the first transaction whose rows were not read
      */
     void readWithheld(Connection connection, List<MappedTable> tables, long beforeXid) throws SQLException {
-        held.read(connection, tables, options);
-        if (options.eventId().filter(held::contains).isPresent()) {
+        withheld = new Withheld(connection, tables, options, beforeXid);
+        if (options.eventId().filter(withheld::isHeld).isPresent()) {
             sink.held();
         }
-        letters = new LetterStates(connection, tables, beforeXid);
     }
 
     /**
@@ -136,54 +123,17 @@ final class Comparison implements AutoCloseable {
      * @param uuids whether only a UUID can be an event id
      */
     void addRecords(List<? extends ConsumerRecord<?, ?>> batch, long laterFrom, boolean uuids) throws SQLException {
-        Set<UUID> superseded = letters()
-                .redriven(batch.stream().filter(options.topics()::isDeadLetter).toList());
+        withheld().read(batch.stream().filter(options.topics()::isDeadLetter).toList(), ids::key);
         for (ConsumerRecord<?, ?> record : batch) {
-            addRecord(record, record.offset() >= laterFrom, uuids, superseded);
+            addRecord(record, record.offset() >= laterFrom, uuids);
         }
     }
 
-    /** Passes the findings to the sink. The dead letters of the {@code untraceable} ids may be those of earlier rows. */
-    Result evaluate(Settlement settlement, Set<String> untraceable) {
+    /** Passes the findings to {@code receiver}. See {@link Evaluation} for {@code untraceable}. */
+    Result evaluate(Settlement settlement, Set<String> untraceable, FindingSink receiver) {
         Absences absences = new Absences(logs);
-        Map<Kind, Long> found = new EnumMap<>(Kind.class);
-        List<Labelled> batch = new ArrayList<>();
-        Runnable flush = () -> {
-            Map<UUID, String> texts =
-                    ids.ids(batch.stream().map(each -> each.finding().id()).toList());
-            for (Labelled each : batch) {
-                String id = Objects.requireNonNull(texts.get(each.finding().id()));
-                decide(each, id, settlement, untraceable.contains(id), absences).ifPresent(finding -> {
-                    found.merge(finding.kind(), finding.times(), Long::sum);
-                    sink.take(finding, id, Optional.ofNullable(finding.at()).map(labels::place));
-                });
-            }
-            batch.clear();
-        };
-        Tally tally = ledger.judgeLabelled(settlement, new RowLabels() {
-            @Override
-            public boolean counts(int label, Position record) {
-                return labels.counts(label, record);
-            }
-
-            @Override
-            public void take(Finding finding, int label, long createdAtMicros) {
-                batch.add(new Labelled(finding, label, createdAtMicros));
-                if (batch.size() == Reconciliation.EVENTS_IN_MEMORY) {
-                    flush.run();
-                }
-            }
-        });
-        flush.run();
         return new Result(
-                new Tally(
-                        tally.committed(),
-                        found,
-                        tally.sentAgain(),
-                        tally.withoutSequence(),
-                        tally.tied(),
-                        tally.ordered(),
-                        tally.spreadAggregates()),
+                new Evaluation(labels, ids, withheld(), absences, settlement, untraceable, receiver).run(ledger),
                 absences);
     }
 
@@ -223,7 +173,7 @@ final class Comparison implements AutoCloseable {
         ids.close();
     }
 
-    private void addRecord(ConsumerRecord<?, ?> record, boolean later, boolean uuids, Set<UUID> superseded) {
+    private void addRecord(ConsumerRecord<?, ?> record, boolean later, boolean uuids) {
         boolean deadLetter = options.topics().isDeadLetter(record);
         Optional<String> id = HeaderText.of(record.headers(), HeaderText.ID);
         if (options.eventId().isPresent()) {
@@ -236,8 +186,7 @@ final class Comparison implements AutoCloseable {
         }
         int replay = deadLetter ? 0 : ReplayCount.of(record);
         Position position = labels.of(record, deadLetter, replay);
-        Optional<UUID> letter = deadLetter ? Optional.of(new DeadLetter(record).fingerprint()) : Optional.empty();
-        if (letter.filter(fingerprint -> letters().isDiscarded(fingerprint)).isPresent()) {
+        if (deadLetter && withheld().isDiscarded(record)) {
             discarded++;
             sink.discarded();
             // Count this record like a replay: it accounts for its row, and is never a fault.
@@ -254,8 +203,6 @@ final class Comparison implements AutoCloseable {
         }
         Sighting sighting = new Sighting(ids.key(id.get()), position, deadLetter, later);
         sink.read(sighting.id(), record.timestamp());
-        letter.ifPresent(
-                fingerprint -> redriven.merge(sighting.id(), superseded.contains(fingerprint), Boolean::logicalAnd));
         if (replay > 0) {
             replays++;
             ledger.replayed(sighting);
@@ -269,49 +216,12 @@ final class Comparison implements AutoCloseable {
         return !labels.rows().isEmpty() && routes().stream().noneMatch(route -> route.accepts(topic));
     }
 
-    /** The finding to report. For a row without a record, its kind follows from the rule; empty if the absence is no fault. */
-    private Optional<Finding> decide(
-            Labelled item, String id, Settlement settlement, boolean untraceable, Absences absences) {
-        Finding finding = item.finding();
-        boolean superseded = redriven.getOrDefault(finding.id(), false);
-        boolean absent = finding.kind() == Kind.DEAD_LETTERED
-                ? superseded || untraceable
-                : finding.at() == null && item.label() != RowLabels.NONE;
-        if (!absent) {
-            return Optional.of(finding);
-        }
-        Labels.Row row = labels.row(item.label());
-        Optional<Instant> created = created(item.micros());
-        Set<Fact> facts = row.known();
-        if (held.contains(id)) {
-            facts.add(Fact.HELD);
-        }
-        if (letters().isDiscarded(id, created)) {
-            facts.add(Fact.DISCARDED);
-        }
-        if (untraceable && !superseded) {
-            facts.add(Fact.REWRITTEN);
-        }
-        Absence absence = absences.explain(id, row.route(), facts, created);
-        sink.absent(absence);
-        Optional<Kind> kind = switch (absence.verdict().outcome()) {
-            case DELIVERED, WITHHELD -> Optional.of(Kind.ON_THE_WAY).filter(pending -> facts.contains(Fact.HELD));
-            case NOT_AUDITABLE, UNVERIFIED -> Optional.of(Kind.NOT_RETAINED);
-            case MISSING -> Optional.of(Kind.LOST);
-        };
-        return kind.map(each -> new Finding(
-                item.micros() > settlement.settledUntilMicros() ? Kind.ON_THE_WAY : each,
-                finding.id(),
-                null,
-                finding.times()));
-    }
-
-    private LetterStates letters() {
-        return Objects.requireNonNull(letters, "readWithheld comes first");
+    private Withheld withheld() {
+        return Objects.requireNonNull(withheld, "readWithheld comes first");
     }
 
     /** A time in the future says nothing about when a row was written. */
-    private static Optional<Instant> created(long micros) {
+    static Optional<Instant> created(long micros) {
         return Optional.of(Instant.EPOCH.plus(micros, ChronoUnit.MICROS))
                 .filter(time ->
                         micros != UNKNOWN_TIME && time.isBefore(Instant.now().plus(Backdating.SLACK)));

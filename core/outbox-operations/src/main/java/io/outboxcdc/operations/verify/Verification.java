@@ -185,7 +185,7 @@ public final class Verification {
         Settlement settlement = new Settlement(
                 unread.openTransactions().isEmpty() ? settledUntilMicros(slots, rows) : Long.MIN_VALUE,
                 options.wholeTable() && !othersFound);
-        Comparison.Result result = comparison.evaluate(settlement, Set.of());
+        Comparison.Result result = comparison.evaluate(settlement, Set.of(), sink);
         Tally tally = result.tally();
         List<String> notes =
                 new Notes(options, rows, tally, othersFound).all(scope, slots, result.absences(), comparison);

@@ -3,7 +3,6 @@ package io.outboxcdc.operations.verify;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
-import io.outboxcdc.client.ledger.Finding;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Settlement;
 import io.outboxcdc.operations.delivery.Fact;
@@ -67,7 +66,6 @@ public final class WindowComparison implements AutoCloseable {
     /** Hashes of the rows' ids, so that a long search for a few events sorts few records. */
     private final BitSet wanted = new BitSet(FILTER_BITS);
 
-    private FindingSink sink = (finding, id, place) -> {};
     private Set<String> read = Set.of();
     private Optional<Map<String, TopicCleanup>> cleanup = Optional.empty();
 
@@ -75,21 +73,7 @@ public final class WindowComparison implements AutoCloseable {
         this.options = options;
         this.log = log;
         this.search = search;
-        this.comparison = new Comparison(
-                options,
-                new FindingSink() {
-                    @Override
-                    public void take(Finding finding, String id, Optional<Place> place) {
-                        sink.take(finding, id, place);
-                    }
-
-                    @Override
-                    public void absent(Absences.Absence absence) {
-                        sink.absent(absence);
-                    }
-                },
-                routes,
-                this::cleanup);
+        this.comparison = new Comparison(options, (finding, id, place) -> {}, routes, this::cleanup);
     }
 
     /** Reads rows in the caller's transaction, and returns how many of them are compared. */
@@ -151,8 +135,8 @@ public final class WindowComparison implements AutoCloseable {
 
     /** Passes the findings to {@code receiver}. It can be repeated, with the same result. */
     public Result evaluate(Set<String> untraceable, FindingSink receiver) {
-        sink = receiver;
-        Comparison.Result result = comparison.evaluate(CONFIRMED, untraceable);
+
+        Comparison.Result result = comparison.evaluate(CONFIRMED, untraceable, receiver);
         // A custom transform may copy an event on purpose.
         boolean exact = comparison.routes().stream()
                 .allMatch(route -> route.exact() || route.topics().isEmpty());

@@ -1,0 +1,122 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.client.ledger.Finding;
+import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.client.ledger.Position;
+import io.outboxcdc.client.ledger.Reconciliation;
+import io.outboxcdc.client.ledger.RowLabels;
+import io.outboxcdc.client.ledger.Settlement;
+import io.outboxcdc.client.ledger.Tally;
+import io.outboxcdc.operations.delivery.Fact;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/** Receives the ledger's findings once, lets the delivery rule decide about the rows without a record, and reports the rest. */
+final class Evaluation implements RowLabels {
+
+    private record Labelled(Finding finding, int label, long micros) {}
+
+    private final Labels labels;
+    private final EventIds ids;
+    private final Withheld withheld;
+    private final Absences absences;
+    private final Settlement settlement;
+    private final Set<String> untraceable;
+    private final FindingSink sink;
+    private final List<Labelled> batch = new ArrayList<>();
+    private final Map<Kind, Long> found = new EnumMap<>(Kind.class);
+
+    /** The dead letters of the {@code untraceable} ids may be those of earlier rows. */
+    Evaluation(
+            Labels labels,
+            EventIds ids,
+            Withheld withheld,
+            Absences absences,
+            Settlement settlement,
+            Set<String> untraceable,
+            FindingSink sink) {
+        this.labels = labels;
+        this.ids = ids;
+        this.withheld = withheld;
+        this.absences = absences;
+        this.settlement = settlement;
+        this.untraceable = untraceable;
+        this.sink = sink;
+    }
+
+    /** Returns the ledger's tally with the findings as they were reported. */
+    Tally run(Reconciliation ledger) {
+        Tally tally = ledger.judgeLabelled(settlement, this);
+        flush();
+        return new Tally(
+                tally.committed(),
+                found,
+                tally.sentAgain(),
+                tally.withoutSequence(),
+                tally.tied(),
+                tally.ordered(),
+                tally.spreadAggregates());
+    }
+
+    @Override
+    public boolean counts(int label, Position record) {
+        return labels.counts(label, record);
+    }
+
+    @Override
+    public void take(Finding finding, int label, long createdAtMicros) {
+        batch.add(new Labelled(finding, label, createdAtMicros));
+        if (batch.size() == Reconciliation.EVENTS_IN_MEMORY) {
+            flush();
+        }
+    }
+
+    private void flush() {
+        Map<UUID, String> texts =
+                ids.ids(batch.stream().map(each -> each.finding().id()).toList());
+        for (Labelled each : batch) {
+            String id = Objects.requireNonNull(texts.get(each.finding().id()));
+            decide(each, id).ifPresent(finding -> {
+                found.merge(finding.kind(), finding.times(), Long::sum);
+                sink.take(finding, id, Optional.ofNullable(finding.at()).map(labels::place));
+            });
+        }
+        batch.clear();
+    }
+
+    /** The finding to report; empty if a row's absence is no fault. */
+    private Optional<Finding> decide(Labelled item, String id) {
+        Finding finding = item.finding();
+        boolean redriven = withheld.wasRedriven(finding.id());
+        boolean absent = finding.kind() == Kind.DEAD_LETTERED
+                ? redriven || untraceable.contains(id)
+                : finding.at() == null && item.label() != NONE;
+        if (!absent) {
+            return Optional.of(finding);
+        }
+        Labels.Row row = labels.row(item.label());
+        Optional<Instant> created = Comparison.created(item.micros());
+        Set<Fact> facts = row.known();
+        facts.addAll(withheld.facts(id, created));
+        if (untraceable.contains(id) && !redriven) {
+            facts.add(Fact.REWRITTEN);
+        }
+        Absences.Absence absence = absences.explain(id, row.route(), facts, created);
+        sink.absent(absence);
+        Optional<Kind> kind = switch (absence.verdict().outcome()) {
+            case DELIVERED, WITHHELD -> Optional.of(Kind.ON_THE_WAY).filter(pending -> facts.contains(Fact.HELD));
+            case NOT_AUDITABLE, UNVERIFIED -> Optional.of(Kind.NOT_RETAINED);
+            case MISSING -> Optional.of(Kind.LOST);
+        };
+        boolean confirmed = item.micros() <= settlement.settledUntilMicros();
+        return kind.map(each -> new Finding(confirmed ? each : Kind.ON_THE_WAY, finding.id(), null, finding.times()));
+    }
+}

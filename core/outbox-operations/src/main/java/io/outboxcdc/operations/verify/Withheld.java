@@ -1,0 +1,145 @@
+package io.outboxcdc.operations.verify;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.deadletter.DeadLetter;
+import io.outboxcdc.admin.deadletter.DeadLetterJournal;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
+import io.outboxcdc.admin.internal.read.HoldTables;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.delivery.Fact;
+import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.Transactions;
+import io.outboxcdc.operations.topic.EventId;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+
+/** What the database says about events that are absent on purpose: holds, discards and redrives. Not thread-safe. */
+final class Withheld {
+
+    private final Connection connection;
+    private final long beforeXid;
+    private final List<DeadLetterJournal> journals = new ArrayList<>();
+    /** The held ids as sorted digests, because there can be millions. */
+    private final long[] held;
+
+    private final Set<UUID> discardedLetters = new HashSet<>();
+    private final Map<String, Instant> discardedEvents = new HashMap<>();
+    /** For each event with dead letters, whether all of them were redriven. */
+    private final Map<UUID, Boolean> redriven = new HashMap<>();
+
+    private boolean discardsRead;
+
+    /** Only redrives before {@code beforeXid} count. The rows of later ones were not compared. */
+    Withheld(Connection connection, List<MappedTable> tables, VerifyOptions options, long beforeXid)
+            throws SQLException {
+        this.connection = connection;
+        this.beforeXid = beforeXid;
+        List<TableId> outboxes = tables.stream().map(MappedTable::id).distinct().toList();
+        HoldTables holds = HoldTables.of(
+                connection, outboxes::contains, options.tables().pipeline().holdsAggregates());
+        LongStream.Builder found = LongStream.builder();
+        if (!holds.isEmpty()) {
+            // The driver streams rows only inside a transaction.
+            connection.setAutoCommit(false);
+            Sql.forEach(
+                    connection,
+                    "SELECT event_id FROM " + holds.waiting(options.slots()) + " AS waiting WHERE reason IS NULL",
+                    row -> found.add(digest(row.getString(1))));
+            connection.setAutoCommit(true);
+        }
+        held = found.build().sorted().toArray();
+        for (TableId outbox : outboxes) {
+            DeadLetterJournal journal = DeadLetterJournal.of(connection, outbox);
+            if (journal.exists() && new CatalogReader(connection).isReadable(journal.table())) {
+                journals.add(journal);
+            }
+        }
+    }
+
+    boolean isHeld(String id) {
+        return held.length > 0 && Arrays.binarySearch(held, digest(id)) >= 0;
+    }
+
+    /** The facts about a row without a record. A row that was created after its event's discard is a new attempt. */
+    Set<Fact> facts(String id, Optional<Instant> created) {
+        readDiscards();
+        Instant discard = discardedEvents.get(id);
+        if (isHeld(id)) {
+            return Set.of(Fact.HELD);
+        }
+        return discard != null && created.filter(discard::isBefore).isEmpty() ? Set.of(Fact.DISCARDED) : Set.of();
+    }
+
+    boolean isDiscarded(ConsumerRecord<?, ?> letter) {
+        readDiscards();
+        return discardedLetters.contains(new DeadLetter(letter).fingerprint());
+    }
+
+    /** Notes which of these dead letters were redriven. {@code key} gives the ledger's key for a letter's event. */
+    void read(List<? extends ConsumerRecord<?, ?>> letters, Function<String, UUID> key) throws SQLException {
+        List<DeadLetter> read = letters.stream().map(DeadLetter::new).toList();
+        Set<UUID> found = new HashSet<>();
+        for (DeadLetterJournal journal : read.isEmpty() ? List.<DeadLetterJournal>of() : journals) {
+            found.addAll(Sql.list(
+                    connection,
+                    "SELECT letter_fingerprint FROM " + journal.table().sql()
+                            + " WHERE letter_fingerprint = ANY (?) AND state = 'redriven' AND event_id <> '' AND NOT "
+                            + Transactions.since("xmin", beforeXid),
+                    row -> row.getObject(1, UUID.class),
+                    connection.createArrayOf(
+                            "uuid", read.stream().map(DeadLetter::fingerprint).toArray())));
+        }
+        read.forEach(letter ->
+                redriven.merge(key.apply(letter.id()), found.contains(letter.fingerprint()), Boolean::logicalAnd));
+    }
+
+    /** Whether all dead letters of an event were redriven. Only a new record then proves its delivery. */
+    boolean wasRedriven(UUID key) {
+        return redriven.getOrDefault(key, false);
+    }
+
+    /** Reads the discards when they are first needed, which most rounds of the audit never do. */
+    private void readDiscards() {
+        if (discardsRead) {
+            return;
+        }
+        discardsRead = true;
+        try {
+            for (DeadLetterJournal journal : journals) {
+                discardedLetters.addAll(journal.discarded());
+                Sql.forEach(
+                        connection,
+                        "SELECT event_id, coalesce(max(resolved_at), now()) FROM "
+                                + journal.table().sql() + " WHERE state = 'discarded' GROUP BY 1",
+                        row -> discardedEvents.put(
+                                row.getString(1),
+                                row.getObject(2, OffsetDateTime.class).toInstant()));
+            }
+        } catch (SQLException e) {
+            throw new CannotVerifyException("Cannot read the dead-letter journal: " + SqlErrors.firstLine(e), e);
+        }
+    }
+
+    private static long digest(String id) {
+        UUID digest = UUID.nameUUIDFromBytes(
+                EventId.parse(id).map(UUID::toString).orElse(id).getBytes(StandardCharsets.UTF_8));
+        return digest.getMostSignificantBits() ^ digest.getLeastSignificantBits();
+    }
+}
