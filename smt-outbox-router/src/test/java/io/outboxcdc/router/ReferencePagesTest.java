@@ -184,8 +184,8 @@ class ReferencePagesTest {
                 | A later transform, converter or schema registry | Result |
                 | --- | --- |
                 | Rejects one event | A dead letter |
-                | Is unreachable, or answers 408, 429 or 5xx | The task waits and logs warnings. A request that outlasts the transaction timeout can fail it |
-                | Refuses the credentials or URL, takes another data type, or rejects a record that is not from the outbox | The task fails with `OUTPUT_MISCONFIGURED` |
+                | Is unreachable, closes the TLS handshake, or answers 408, 429 or 5xx | The task waits and logs warnings. A request that outlasts the transaction timeout can fail it |
+                | Refuses the credentials or URL, has an untrusted certificate, takes another data type, or rejects a record that is not from the outbox | The task fails with `OUTPUT_MISCONFIGURED` |
                 | Rejects more events in a row than the connector's `max.consecutive.rejections` (100; 0 disables) | The task fails with `TOO_MANY_REJECTIONS`. Incompatible and oversized events count only until the task has published an event. Events that `outboxctl` redrives, marks as replayed or releases do not count |
 
                 With Debezium's connector class, all of these fail the task, and `deploy` reports settings that would damage letters.
