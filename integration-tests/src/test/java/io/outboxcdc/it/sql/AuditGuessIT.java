@@ -293,6 +293,7 @@ class AuditGuessIT extends AuditedDatabase {
     }
 
     @Test
+    @SuppressWarnings("EnumOrdinal") // Each number stands for one set of facts.
     void theRuleIsTheSameInSql() throws SQLException {
         List<Fact> facts = List.of(Fact.values());
         Map<Fact, String> bits =

@@ -79,6 +79,7 @@ final class Labels {
         });
     }
 
+    @SuppressWarnings("EnumOrdinal") // The bits are never stored.
     private static int bit(Fact fact) {
         return 1 << fact.ordinal();
     }
