@@ -82,7 +82,8 @@ public final class MaintainCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Optional<TableId> named = Optional.ofNullable(tableText).map(this::table);
         DatabaseAddress address = database.address();
-        try (Connection connection = address.connect()) {
+        // A pooler would keep server-side prepared statements.
+        try (Connection connection = address.connect(Map.of("prepareThreshold", "0"))) {
             MaintainedTables tables = new MaintainedTables(connection, pipeline, this::warn);
             Optional<Pipeline> connector;
             try {

@@ -18,18 +18,25 @@ final class ScriptRunner {
 
     private ScriptRunner() {}
 
-    /** Returns the server's notices and warnings. */
-    static List<String> apply(Connection connection, SqlScript script, Map<String, String> settings)
+    /** Runs the {@code prologue} first, in the same transaction. Returns the server's notices and warnings. */
+    static List<String> apply(
+            Connection connection, List<String> prologue, SqlScript script, Map<String, String> settings)
             throws SQLException {
         List<String> notices = new ArrayList<>();
         connection.setAutoCommit(false);
-        try {
+        try (Statement own = connection.createStatement()) {
+            for (String sql : prologue) {
+                own.execute(sql);
+            }
             for (Map.Entry<String, String> setting : settings.entrySet()) {
                 set(connection, setting.getKey(), setting.getValue());
             }
             for (SqlScript.Statement statement : script.statements()) {
                 execute(connection, script, statement, notices);
             }
+            // The scripts keep the caller's search path in a session variable, because psql may run them without a
+            // transaction.
+            own.execute("RESET outbox_script.path");
             connection.commit();
         } catch (SQLException | RuntimeException e) {
             rollback(connection, e);

@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** The installation scripts with a pipeline's names and settings, to apply or to write out. Immutable and thread-safe. */
 public final class SqlScripts {
@@ -130,16 +133,40 @@ public final class SqlScripts {
      * @throws SQLException when the connection itself fails
      */
     public List<Applied> applyTo(Connection connection) throws SQLException {
+        requireAutoCommit(connection);
+        List<Applied> applied = new ArrayList<>();
+        for (SqlScript script : scripts) {
+            List<String> notices =
+                    ScriptRunner.apply(connection, List.of(), ScriptRenderer.rename(script, names), settings);
+            applied.add(new Applied(script.name(), notices));
+        }
+        return applied;
+    }
+
+    /**
+     * As {@link #applyTo(Connection)}, for a database in use. A script excludes other installers, and gives way to applications
+     * by waiting only briefly for each lock. It also works through a transaction pooler.
+     *
+     * @param wait how long to retry each blocked script
+     * @param progress receives the reason for each retry
+     * @throws SQLTimeoutException if a script is still blocked after {@code wait}
+     */
+    public List<Applied> applyTo(Connection connection, Duration wait, Consumer<String> progress)
+            throws SQLException, InterruptedException {
+        requireAutoCommit(connection);
+        ScriptRetries retries = new ScriptRetries(connection, wait, progress);
+        List<Applied> applied = new ArrayList<>();
+        for (SqlScript script : scripts) {
+            applied.add(new Applied(script.name(), retries.apply(ScriptRenderer.rename(script, names), settings)));
+        }
+        return applied;
+    }
+
+    private static void requireAutoCommit(Connection connection) throws SQLException {
         if (!connection.getAutoCommit()) {
             throw new IllegalArgumentException("A replication slot cannot be created inside the caller's transaction."
                     + " Give a connection in auto-commit mode.");
         }
-        List<Applied> applied = new ArrayList<>();
-        for (SqlScript script : scripts) {
-            List<String> notices = ScriptRunner.apply(connection, ScriptRenderer.rename(script, names), settings);
-            applied.add(new Applied(script.name(), notices));
-        }
-        return applied;
     }
 
     private SqlScripts plus(String setting, String value) {

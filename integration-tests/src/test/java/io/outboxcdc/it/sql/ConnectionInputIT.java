@@ -4,11 +4,15 @@ import io.outboxcdc.admin.internal.read.PostgresReader;
 import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.it.RequiresProgram;
 import io.outboxcdc.monitor.config.ConfigurationReader;
+import io.outboxcdc.relay.database.Database;
 import io.outboxcdc.service.ConfigurationFile;
+import io.outboxcdc.sql.TableName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** The ways in which users reach their database: libpq settings, several hosts, and a pooler. */
@@ -73,12 +78,9 @@ class ConnectionInputIT extends EachPostgresVersion {
     @RequiresProgram("pgbouncer")
     void theMonitorReadsThroughPgBouncerAndLeavesNoSessionState(String mode, String ignored) throws Exception {
         database.apply();
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        int port = freePort();
         String url = "jdbc:postgresql://127.0.0.1:" + port + "/" + database.name();
-        Process pooler = startPgBouncer(port, mode, ignored);
+        Process pooler = startPgBouncer(port, "outbox_monitor", mode, ignored);
         try {
             await().atMost(Duration.ofMinutes(1))
                     .ignoreExceptions()
@@ -108,13 +110,85 @@ class ConnectionInputIT extends EachPostgresVersion {
         }
     }
 
-    private Process startPgBouncer(int port, String mode, String ignored) throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"transaction", "session"})
+    @RequiresProgram("pgbouncer")
+    @Tag("ci")
+    void installationAndMaintenanceWorkThroughPgBouncerAndLeaveNoSessionState(String mode) throws Exception {
+        int port = freePort();
+        String url = "jdbc:postgresql://127.0.0.1:" + port + "/" + database.name();
+        Process pooler = startPgBouncer(port, "postgres", mode, "extra_float_digits");
+        try {
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .until(() -> !sessionState(url).isEmpty());
+            String before = sessionState(url);
+
+            for (String command :
+                    List.of("schema apply --set partition_by=day", "schema apply", "schema status", "maintain")) {
+                if (command.equals("maintain")) {
+                    new Upkeep(database).pastPartition(400);
+                }
+                StringWriter output = new StringWriter();
+                int exit = Outboxctl.run(
+                        Map.of("JDBC_URL", url + "?user=postgres"),
+                        new PrintWriter(output),
+                        new PrintWriter(output),
+                        command.split(" "));
+
+                assertThat(exit).as("%s: %s", command, output).isZero();
+                assertThat(sessionState(url)).as(command).isEqualTo(before);
+            }
+            assertThat(database.query("SELECT partition_name FROM outbox_partition WHERE sealed_at IS NOT NULL"))
+                    .containsExactly("outbox_past_400");
+        } finally {
+            pooler.destroy();
+            pooler.waitFor();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"transaction", "session"})
+    @RequiresProgram("pgbouncer")
+    @Tag("ci")
+    void theRelayRefusesOnlyATransactionPooler(String mode) throws Exception {
+        database.apply();
+        int port = freePort();
+        String url = "jdbc:postgresql://127.0.0.1:" + port + "/" + database.name();
+        Process pooler = startPgBouncer(port, "postgres", mode, "extra_float_digits");
+        try {
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .until(() -> !sessionState(url).isEmpty());
+            String before = sessionState(url);
+            Database relay = new Database(url, "postgres", "", TableName.OUTBOX);
+
+            if (mode.equals("session")) {
+                relay.connect().close();
+            } else {
+                assertThatThrownBy(relay::connect).hasMessageContaining("pool_mode=session");
+            }
+
+            assertThat(sessionState(url)).isEqualTo(before);
+        } finally {
+            pooler.destroy();
+            pooler.waitFor();
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket free = new ServerSocket(0)) {
+            return free.getLocalPort();
+        }
+    }
+
+    private Process startPgBouncer(int port, String role, String mode, String ignored) throws IOException {
         // PgBouncer refuses to run as root.
         String user = System.getProperty("user.name").equals("root") ? "user = nobody" : "";
         Path settings = Files.writeString(
                 folder.resolve("pgbouncer.ini"), """
     [databases]
-    * = host=127.0.0.1 port=%d user=outbox_monitor
+    * = host=127.0.0.1 port=%d user=%s
     [pgbouncer]
     listen_addr = 127.0.0.1
     listen_port = %d
@@ -124,7 +198,7 @@ class ConnectionInputIT extends EachPostgresVersion {
     pool_mode = %s
     ignore_startup_parameters = %s
     %s
-    """.formatted(database.port(), port, mode, ignored, user));
+    """.formatted(database.port(), role, port, mode, ignored, user));
         return new ProcessBuilder("pgbouncer", settings.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile())
@@ -136,7 +210,10 @@ class ConnectionInputIT extends EachPostgresVersion {
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(
                         "SELECT (pg_backend_pid(), current_setting('statement_timeout'), current_setting('search_path'),"
-                                + " current_setting('transaction_read_only'), (SELECT count(*) FROM pg_prepared_statements))::text")) {
+                                + " current_setting('transaction_read_only'), (SELECT count(*) FROM pg_prepared_statements),"
+                                + " (SELECT string_agg(name, ',') FROM pg_settings WHERE source = 'session' AND name <> 'transaction_isolation'),"
+                                + " nullif(current_setting('outbox_script.path', true), ''),"
+                                + " (SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()))::text")) {
             row.next();
             return row.getString(1);
         }

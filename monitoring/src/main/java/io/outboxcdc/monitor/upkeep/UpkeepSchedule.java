@@ -144,6 +144,8 @@ public final class UpkeepSchedule implements AutoCloseable {
         source.setLoginTimeout(CONNECT_SECONDS);
         source.setSocketTimeout(ANSWER_SECONDS);
         source.setTcpKeepAlive(true);
+        // A pooler would keep server-side prepared statements.
+        source.setPrepareThreshold(0);
         return source;
     }
 }

@@ -8,7 +8,7 @@ import java.sql.SQLException;
 final class LockRetry {
 
     /** PostgreSQL's {@code lock_not_available}: {@code lock_timeout} has expired, or another maintenance run is active. */
-    private static final String LOCK_NOT_AVAILABLE = "55P03";
+    static final String LOCK_NOT_AVAILABLE = "55P03";
 
     private static final int ATTEMPTS = 10;
     private static final Backoff BACKOFF = new Backoff(100, 650);

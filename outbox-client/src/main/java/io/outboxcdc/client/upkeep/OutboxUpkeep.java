@@ -2,6 +2,7 @@ package io.outboxcdc.client.upkeep;
 
 import io.outboxcdc.client.upkeep.UpkeepStep.Kind;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.Poolers;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -27,16 +28,20 @@ public final class OutboxUpkeep {
      * The lock timeout for detaching a partition. A detach waits for all transactions that have written, and finalizing one
      * waits for every older query in the database. Its lock blocks no writer, but a migration that queues behind it would.
      */
-    private static final String WAIT_FOR_OTHERS = "1min";
+    private static final int DETACH_WAIT_SECONDS = 60;
+
+    private static final String QUERY_CANCELED = "57014";
 
     /** Bounds the first run on a large table. The next run continues the work. */
     private static final int MOST_BATCHES = 200;
 
     private final Connection connection;
     private final TableName table;
+    private final boolean pooled;
     private final List<UpkeepStep> steps = new ArrayList<>();
 
-    private OutboxUpkeep(Connection connection, TableName table) {
+    private OutboxUpkeep(Connection connection, TableName table) throws SQLException {
+        this.pooled = Poolers.adapt(connection);
         this.table = table;
         this.connection = connection;
     }
@@ -44,8 +49,8 @@ public final class OutboxUpkeep {
     /**
      * Runs maintenance once.
      *
-     * @param connection in auto-commit mode, as a member of {@code outbox_owner}; it must bypass any pooler, because
-     *     the run holds a session lock
+     * @param connection in auto-commit mode, as a member of {@code outbox_owner}; through a pooler, concurrent runs exclude
+     *     each other only step by step, because the pool would keep a session lock
      * @return the actions in order; empty if nothing was due
      * @throws IllegalArgumentException if the connection is not in auto-commit mode
      * @throws SQLException if an action fails; earlier actions stay committed
@@ -65,7 +70,7 @@ public final class OutboxUpkeep {
     }
 
     private List<UpkeepStep> round() throws SQLException, InterruptedException {
-        if (!advisory("pg_try_advisory_lock")) {
+        if (!advisory(pooled ? "pg_try_advisory_xact_lock" : "pg_try_advisory_lock")) {
             return List.of(new UpkeepStep(Kind.KEPT, table.table(), "maintenance is already running"));
         }
         try {
@@ -74,7 +79,9 @@ public final class OutboxUpkeep {
             sealPartitions();
             LockRetry.untilItHasTheLock(this::dropPartitions);
         } finally {
-            advisory("pg_advisory_unlock");
+            if (!pooled) {
+                advisory("pg_advisory_unlock");
+            }
         }
         return List.copyOf(steps);
     }
@@ -161,12 +168,28 @@ public final class OutboxUpkeep {
     }
 
     private void detach(String statement) throws SQLException {
+        if (pooled) {
+            detachWithoutSettings(statement);
+            return;
+        }
         String previous = one("SELECT quote_literal(current_setting('lock_timeout'))", row -> row.getString(1));
-        execute("SET lock_timeout = '" + WAIT_FOR_OTHERS + "'");
+        execute("SET lock_timeout = '" + DETACH_WAIT_SECONDS + "s'");
         try {
             execute(statement);
         } finally {
             execute("SET lock_timeout = " + previous);
+        }
+    }
+
+    /** A concurrent detach cannot run in a transaction with a local timeout, so the driver cancels it instead. */
+    private void detachWithoutSettings(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.setQueryTimeout(DETACH_WAIT_SECONDS);
+            statement.execute(sql);
+        } catch (SQLException e) {
+            throw QUERY_CANCELED.equals(e.getSQLState())
+                    ? new SQLException(e.getMessage(), LockRetry.LOCK_NOT_AVAILABLE, e)
+                    : e;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.relay.database;
 
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.Poolers;
 import io.outboxcdc.sql.internal.task.RowSecurity;
 
 import java.sql.Connection;
@@ -34,6 +35,7 @@ public record Database(String url, String user, String password, TableName table
         properties.setProperty("targetServerType", "primary");
         Connection connection = DriverManager.getConnection(url, properties);
         try (Statement statement = connection.createStatement()) {
+            Poolers.requireOwnSession(connection, () -> DriverManager.getConnection(url, properties));
             // The number of unpublished rows changes too quickly for the planner's statistics.
             statement.execute("SET enable_seqscan = off; SET plan_cache_mode = force_custom_plan");
             // Wrong estimates can also trigger JIT compilation, which takes longer than the query.

@@ -30,17 +30,20 @@ public final class SchemaCheck {
     /** Reports nothing for tables that the scripts did not install, or for a connector that does not use the plugin. */
     public static List<Finding> run(ConnectClient connect, DatabaseAddress database, Map<String, String> settings) {
         List<Finding> findings = new ArrayList<>();
-        try (Connection connection = database.connect()) {
+        try (Connection connection = database.connect(Map.of("prepareThreshold", "0", "autosave", "always"))) {
             Optional<SchemaVersion> plugin =
                     pluginVersion(connect.get("/connector-plugins?connectorsOnly=false"), settings);
             if (plugin.isEmpty()) {
                 return findings;
             }
-            Sql.execute(connection, "SET lock_timeout = '5s'");
+            // In a transaction, so that a pooler does not keep the setting.
+            connection.setAutoCommit(false);
+            Sql.execute(connection, "SET LOCAL lock_timeout = '5s'");
             for (CatalogTable table : new CatalogReader(connection).outboxTables(Pipeline.of(settings))) {
                 TableName name = new TableName(table.id().schema(), table.id().name());
                 compare(new SchemaReader(connection).outbox(name), plugin.get()).ifPresent(findings::add);
             }
+            connection.rollback();
         } catch (SQLException | ConnectRestException e) {
             findings.add(new Finding(
                     "NOT_CHECKED",

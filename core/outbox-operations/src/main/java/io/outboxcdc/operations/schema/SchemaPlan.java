@@ -1,7 +1,9 @@
 package io.outboxcdc.operations.schema;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.sql.PipelineNames;
+import io.outboxcdc.sql.internal.Poolers;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -38,12 +40,28 @@ public record SchemaPlan(
     /**
      * Plans the installation or upgrade of the outbox and the inbox, and changes nothing.
      *
+     * @param connection in auto-commit mode
      * @param only if empty, both parts, except in a consumer's database or where another table has the inbox's name
      */
     public static SchemaPlan read(
             Connection connection, PipelineNames names, Map<String, String> given, Optional<Part> only)
             throws SQLException {
-        SchemaReader reader = new SchemaReader(connection);
+        Poolers.adapt(connection);
+        connection.setAutoCommit(false);
+        try {
+            Sql.execute(connection, "SET LOCAL lock_timeout = '30s'");
+            return read(new SchemaReader(connection), names, given, only);
+        } finally {
+            if (!connection.isClosed()) {
+                connection.rollback();
+                connection.setAutoCommit(true);
+            }
+        }
+    }
+
+    private static SchemaPlan read(
+            SchemaReader reader, PipelineNames names, Map<String, String> given, Optional<Part> only)
+            throws SQLException {
         Installation outbox = reader.outbox(names.outbox());
         Installation inbox = reader.inbox(names.inbox());
         Map<String, String> installed = reader.settings(names);
