@@ -97,6 +97,7 @@
     <!-- What the starter compiles against. dev/spring-boot3-tests runs the same jar on Spring Boot 3.5. -->
     <spring-boot.version>4.2.0</spring-boot.version>
     <spring-boot.framework.version>7.1.0</spring-boot.framework.version>
+    <spring-modulith.version>2.1.1</spring-modulith.version>
 
     <!-- Tests. -->
     <junit.version>6.1.3</junit.version>

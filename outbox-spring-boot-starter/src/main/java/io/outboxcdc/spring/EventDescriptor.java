@@ -69,12 +69,7 @@ record EventDescriptor(Class<?> type, String aggregateType, String idProperty, S
                         problem(idProperty + " is null. Save the entity first if its id is generated."));
             }
         }
-        String id = value.toString();
-        // Object.toString would give the events of one aggregate different keys.
-        Assert.isTrue(
-                !id.startsWith(value.getClass().getName() + "@"),
-                () -> problem(idProperty + " has no string form. Implement toString, or name one of its properties."));
-        return id;
+        return AggregateIds.text(value, problem(idProperty));
     }
 
     private String problem(String text) {

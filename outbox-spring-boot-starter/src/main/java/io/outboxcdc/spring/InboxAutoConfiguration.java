@@ -2,12 +2,15 @@ package io.outboxcdc.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
-import io.outboxcdc.sql.TableName;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
@@ -23,7 +26,7 @@ import org.springframework.kafka.support.converter.RecordMessageConverter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 
-import java.util.Optional;
+import java.util.List;
 import javax.sql.DataSource;
 
 /**
@@ -58,7 +61,7 @@ public final class InboxAutoConfiguration {
             ObjectProvider<ObservationRegistry> observations,
             ObjectProvider<InboxGroups.Observer> observers) {
         return new InboxGroups(
-                new ManagedTransactions(database.dataSource(), database.manager()),
+                database,
                 properties.inbox(),
                 observations.getIfUnique(() -> ObservationRegistry.NOOP),
                 observers.stream().toList());
@@ -97,16 +100,31 @@ public final class InboxAutoConfiguration {
     static class Metrics {
         @Bean
         @Lazy
-        InboxGroups.Observer inboxMetrics(
-                ObjectProvider<MeterRegistry> registry, InboxDatabase database, OutboxProperties properties) {
-            return (group, receiver, dispatcher) -> Optional.ofNullable(registry.getIfAvailable())
-                    .map(meters -> new InboxMetrics(
-                            meters,
-                            group,
-                            receiver,
-                            dispatcher,
-                            database.dataSource(),
-                            TableName.parse(properties.inbox().table())));
+        InboxGroups.Observer inboxMetrics(ObjectProvider<MeterRegistry> registry) {
+            return group -> registry.ifAvailable(meters -> InboxMetrics.register(meters, group));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(Endpoint.class)
+    static class Actuator {
+
+        @Bean
+        InboxActuatorEndpoint outboxInboxEndpoint(ConfigurableListableBeanFactory beans) {
+            return new InboxActuatorEndpoint(() -> groups(beans));
+        }
+
+        @Bean
+        @Lazy(false)
+        @ConditionalOnMissingBean(name = "inboxHealthIndicator")
+        @ConditionalOnExpression("${management.health.inbox.enabled:${management.health.defaults.enabled:true}}")
+        InboxHealth inboxHealthIndicator(ConfigurableListableBeanFactory beans) {
+            return new InboxHealth(() -> groups(beans));
+        }
+
+        /** Does not create the bean, which needs a data source that an application without inbox listeners may lack. */
+        private static List<InboxGroups.Group> groups(ConfigurableListableBeanFactory beans) {
+            return beans.getSingleton("inboxGroups") instanceof InboxGroups groups ? groups.all() : List.of();
         }
     }
 }

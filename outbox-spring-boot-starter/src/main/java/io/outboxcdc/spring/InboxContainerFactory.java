@@ -2,7 +2,6 @@ package io.outboxcdc.spring;
 
 import io.outboxcdc.client.inbox.InboxReceiver;
 import io.outboxcdc.client.inbox.ReceivingConsumer;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -16,6 +15,7 @@ import org.springframework.kafka.config.MultiMethodKafkaListenerEndpoint;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.listener.AcknowledgingConsumerAwareMessageListener;
+import org.springframework.kafka.listener.BatchMessageListener;
 import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
 import org.springframework.kafka.listener.ContainerProperties;
 import org.springframework.kafka.listener.DefaultErrorHandler;
@@ -29,6 +29,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /** Creates listener containers that pass each record through the inbox before its offset is committed. */
 final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactory<byte[], byte[]> {
@@ -64,14 +67,21 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
         Map<String, Object> effective = configOf(endpoint);
         rules.check(endpoint, effective);
         String group = String.valueOf(effective.get(ConsumerConfig.GROUP_ID_CONFIG));
-        ConcurrentMessageListenerContainer<byte[], byte[]> container = createAttached(endpoint, groups.receiver(group));
+        AtomicReference<ContainerRules> built = new AtomicReference<>();
+        ConcurrentMessageListenerContainer<byte[], byte[]> container =
+                createAttached(endpoint, groups.receiver(group), () -> Objects.requireNonNull(built.get()));
         ContainerProperties properties = container.getContainerProperties();
         Object listener = Objects.requireNonNull(properties.getMessageListener());
+        if (listener instanceof BatchMessageListener) {
+            ListenerRules.refuse(endpoint, Set.of(ListenerRules.NO_BATCH));
+        }
 
         RecordDecoder decoder = new RecordDecoder(applicationConsumers, effective, declaresPayloadType(endpoint));
         groups.register(group, new InboxEndpoint(container, handlers.create(endpoint, listener, group), decoder));
         properties.setMessageListener(new Receiving(listener));
-        container.setCommonErrorHandler(neverSkipping());
+        DefaultErrorHandler errorHandler = neverSkipping();
+        container.setCommonErrorHandler(errorHandler);
+        built.set(new ContainerRules(container, errorHandler, endpoint));
         return container;
     }
 
@@ -81,15 +91,10 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
      */
     @SuppressWarnings("unchecked") // The proxy has the record types of the factory that it wraps.
     private synchronized ConcurrentMessageListenerContainer<byte[], byte[]> createAttached(
-            KafkaListenerEndpoint endpoint, InboxReceiver receiver) {
+            KafkaListenerEndpoint endpoint, InboxReceiver receiver, Supplier<ContainerRules> checks) {
         ConsumerFactory<? super byte[], ? super byte[]> shared = Objects.requireNonNull(getConsumerFactory());
         ProxyFactory attaching = new ProxyFactory(shared);
-        attaching.addAdvice((MethodInterceptor) call -> {
-            Object result = call.proceed();
-            return result instanceof Consumer<?, ?> consumer
-                    ? receiver.attach((Consumer<byte[], byte[]>) consumer)
-                    : result;
-        });
+        attaching.addAdvice(new AttachedConsumers((ConsumerFactory<byte[], byte[]>) shared, receiver, checks));
         setConsumerFactory((ConsumerFactory<byte[], byte[]>) attaching.getProxy());
         try {
             return super.createListenerContainer(endpoint);

@@ -40,6 +40,11 @@ final class InboxDispatcher implements MessageHandler, MessageTrace.EnteredByHan
         endpoints.add(endpoint);
     }
 
+    /** Whether a listener has stopped because of an error. */
+    boolean hasFailed() {
+        return endpoints.stream().anyMatch(endpoint -> !endpoint.container().isInExpectedState());
+    }
+
     boolean isActive() {
         return endpoints.stream().anyMatch(InboxEndpoint::isActive);
     }

@@ -8,11 +8,13 @@ import io.outboxcdc.sql.TableName;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
+import java.io.Closeable;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
@@ -22,29 +24,31 @@ final class InboxGroups implements DisposableBean {
 
     /** Keeps Micrometer's meter classes, which are optional, out of this class. */
     interface Observer {
-        /** Returns the work that refreshes the group's gauges, if there are any. */
-        Optional<InboxTask.Work> observe(String group, InboxReceiver receiver, InboxDispatcher dispatcher);
+        void observe(Group group);
     }
 
-    private record Group(InboxDispatcher dispatcher, InboxReceiver receiver) {}
+    record Group(String name, InboxDispatcher dispatcher, InboxReceiver receiver, StoredMessages stored) {}
 
     private static final Duration RETRY_POLL = Duration.ofMillis(500);
     private static final long LATEST_FIRST_RUN_MILLIS = 60_000;
     private static final long SHUTDOWN_SECONDS = 30;
 
+    private final DataSource dataSource;
     private final DataSource transactions;
     private final OutboxProperties.Inbox properties;
     private final ObservationRegistry observations;
     private final List<Observer> observers;
-    private final Map<String, Group> groups = new HashMap<>();
+    private final Map<String, Group> groups = new ConcurrentSkipListMap<>();
+    private final List<Closeable> workers = new ArrayList<>();
     private final ScheduledThreadPoolExecutor scheduler;
 
     InboxGroups(
-            DataSource transactions,
+            InboxDatabase database,
             OutboxProperties.Inbox properties,
             ObservationRegistry observations,
             List<Observer> observers) {
-        this.transactions = transactions;
+        this.dataSource = database.dataSource();
+        this.transactions = new ManagedTransactions(dataSource, database.manager());
         this.properties = properties;
         this.observations = observations;
         this.observers = observers;
@@ -61,18 +65,26 @@ final class InboxGroups implements DisposableBean {
         groups.computeIfAbsent(name, this::create).dispatcher().add(endpoint);
     }
 
+    List<Group> all() {
+        return List.copyOf(groups.values());
+    }
+
     private Group create(String name) {
         TableName table = TableName.parse(properties.table());
         InboxDispatcher dispatcher = new InboxDispatcher(name, observations);
         InboxReceiver receiver = InboxReceiver.of(
                 transactions, Inbox.of(name, table), properties.retry().policy(), dispatcher);
         String subject = "Inbox consumer '" + name + "' cannot ";
-        schedule(dispatcher, RETRY_POLL, subject + "retry stored messages.", () -> {
-            boolean more = true;
-            while (more && dispatcher.isActive()) {
-                more = receiver.retryDue();
-            }
-        });
+        if (properties.workers() > 0) {
+            workers.add(receiver.startWorkers(properties.workers(), dispatcher::isActive));
+        } else {
+            schedule(dispatcher, RETRY_POLL, subject + "retry stored messages.", () -> {
+                boolean more = true;
+                while (more && dispatcher.isActive()) {
+                    more = receiver.retryDue();
+                }
+            });
+        }
         OutboxProperties.Retention retention = properties.retention();
         if (retention.enabled()) {
             schedule(
@@ -82,12 +94,10 @@ final class InboxGroups implements DisposableBean {
                             + "delete old claims. That needs the inbox's owner role; outbox.inbox.retention.enabled=false turns it off.",
                     InboxRetention.of(transactions, name, retention.window(), table)::forget);
         }
-        for (Observer observer : observers) {
-            observer.observe(name, receiver, dispatcher)
-                    .ifPresent(work -> schedule(
-                            dispatcher, properties.metricsInterval(), subject + "count stored messages.", work));
-        }
-        return new Group(dispatcher, receiver);
+        Group group = new Group(name, dispatcher, receiver, new StoredMessages(dataSource, name, table));
+        schedule(dispatcher, properties.metricsInterval(), subject + "count stored messages.", group.stored()::refresh);
+        observers.forEach(observer -> observer.observe(group));
+        return group;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // InboxTask reports its own failures.
@@ -107,8 +117,11 @@ final class InboxGroups implements DisposableBean {
     }
 
     @Override
-    public synchronized void destroy() throws InterruptedException {
+    public synchronized void destroy() throws InterruptedException, IOException {
         scheduler.shutdown();
+        for (Closeable each : workers) {
+            each.close();
+        }
         if (!scheduler.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
             scheduler.shutdownNow();
         }

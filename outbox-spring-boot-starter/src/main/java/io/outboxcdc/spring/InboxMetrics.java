@@ -3,62 +3,35 @@ package io.outboxcdc.spring;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.outboxcdc.client.inbox.InboxCounts;
-import io.outboxcdc.client.inbox.InboxReceiver;
-import io.outboxcdc.sql.TableName;
-import org.springframework.jdbc.core.JdbcTemplate;
 
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
-import javax.sql.DataSource;
 
-/** The meters of one consumer group. Gauges are refreshed in the background, so a scrape never waits for the database. */
-final class InboxMetrics implements InboxTask.Work {
+/** Registers the meters of one consumer group. */
+final class InboxMetrics {
 
-    private static final Map<String, ToLongFunction<InboxCounts>> COUNTERS = Map.of(
-            "handled",
-            InboxCounts::handled,
-            "duplicates",
-            InboxCounts::repeats,
-            "failures",
-            InboxCounts::failures,
-            "database.errors",
-            InboxCounts::databaseTroubles);
+    private static final Map<String, ToLongFunction<InboxGroups.Group>> COUNTERS = Map.of(
+            "handled", group -> group.receiver().counts().handled(),
+            "duplicates", group -> group.receiver().counts().repeats(),
+            "failures", group -> group.receiver().counts().failures(),
+            "database.errors", group -> group.receiver().counts().databaseTroubles(),
+            "skipped", group -> group.dispatcher().skipped.sum(),
+            "filtered", group -> group.dispatcher().filtered.sum());
 
-    private final Map<String, AtomicLong> stored = Map.of("waiting", new AtomicLong(), "parked", new AtomicLong());
-    private final JdbcTemplate jdbc;
-    private final String group;
-    private final String query;
+    private static final Map<String, ToLongFunction<StoredMessages.Counts>> GAUGES =
+            Map.of("waiting", StoredMessages.Counts::waiting, "parked", StoredMessages.Counts::parked);
 
-    InboxMetrics(
-            MeterRegistry registry,
-            String group,
-            InboxReceiver receiver,
-            InboxDispatcher dispatcher,
-            DataSource dataSource,
-            TableName table) {
-        this.group = group;
-        this.jdbc = new JdbcTemplate(dataSource);
-        this.query = "SELECT count(*) FROM " + table.related("message").sql() + " WHERE consumer = ? AND state = ?";
+    private InboxMetrics() {}
+
+    static void register(MeterRegistry registry, InboxGroups.Group group) {
         COUNTERS.forEach((name, count) -> FunctionCounter.builder(
-                        "outbox.inbox." + name, receiver, each -> (double) count.applyAsLong(each.counts()))
-                .tag("consumer", group)
+                        "outbox.inbox." + name, group, each -> (double) count.applyAsLong(each))
+                .tag("consumer", group.name())
                 .register(registry));
-        Map.of("skipped", dispatcher.skipped, "filtered", dispatcher.filtered)
-                .forEach((name, count) -> FunctionCounter.builder("outbox.inbox." + name, count, LongAdder::doubleValue)
-                        .tag("consumer", group)
-                        .register(registry));
-        stored.forEach((state, count) -> Gauge.builder("outbox.inbox." + state, count::get)
-                .tag("consumer", group)
+        GAUGES.forEach((name, count) -> Gauge.builder(
+                        "outbox.inbox." + name,
+                        () -> count.applyAsLong(group.stored().counts()))
+                .tag("consumer", group.name())
                 .register(registry));
-    }
-
-    @Override
-    public void run() {
-        stored.forEach((state, count) ->
-                count.set(Objects.requireNonNull(jdbc.queryForObject(query, Long.class, group, state))));
     }
 }

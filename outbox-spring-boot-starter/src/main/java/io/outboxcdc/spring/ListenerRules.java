@@ -37,6 +37,8 @@ final class ListenerRules {
     static final Map<String, String> REQUIRED = Map.of(
             ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed", ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false");
 
+    static final String NO_BATCH = "remove batch, because each message has its own transaction";
+
     private static final Log LOG = LogFactory.getLog(ListenerRules.class);
 
     private final TransactionRules transactions;
@@ -48,6 +50,10 @@ final class ListenerRules {
     }
 
     void check(KafkaListenerEndpoint endpoint, Map<String, Object> config) {
+        if (endpoint.getMainListenerId() != null) {
+            // Spring has derived this endpoint for a retry or dead-letter topic. Its other problems would only mislead.
+            refuse(endpoint, Set.of(ContainerRules.NO_RETRY_TOPICS));
+        }
         List<ListenerMethod> methods = ListenerMethod.of(endpoint);
         boolean typed = methods.stream().anyMatch(ListenerMethod::isTyped);
         Set<String> problems = new LinkedHashSet<>();
@@ -65,28 +71,37 @@ final class ListenerRules {
             // Released versions accepted untyped listeners with these settings, so they must still start.
             transactions.check(method, typed ? problems : warnings, warnings);
         }
-        Assert.state(
-                problems.isEmpty(),
-                () -> "The listener " + methods + " cannot use the inbox: " + String.join("; ", problems) + ".");
+        refuse(endpoint, problems);
         if (!warnings.isEmpty()) {
             LOG.warn(
                     "Check @Transactional on the inbox listener " + methods + ": " + String.join("; ", warnings) + ".");
         }
     }
 
-    private static void checkEndpoint(
-            KafkaListenerEndpoint endpoint, Map<String, Object> config, Set<String> problems) {
+    static void refuse(KafkaListenerEndpoint endpoint, Set<String> problems) {
+        Assert.state(
+                problems.isEmpty(),
+                () -> "The listener " + ListenerMethod.of(endpoint) + " cannot use the inbox: "
+                        + String.join("; ", problems) + ".");
+    }
+
+    static void checkConsumer(Map<String, Object> config, Set<String> problems) {
         if (Objects.toString(config.get(ConsumerConfig.GROUP_ID_CONFIG), "").isBlank()) {
             problems.add("set groupId, which names the consumer in the inbox");
-        }
-        if (Boolean.TRUE.equals(endpoint.getBatchListener())) {
-            problems.add("remove batch, because each message has its own transaction");
         }
         REQUIRED.forEach((name, value) -> {
             if (!value.equalsIgnoreCase(String.valueOf(config.get(name)).trim())) {
                 problems.add("remove the property " + name + ", which must be " + value);
             }
         });
+    }
+
+    private static void checkEndpoint(
+            KafkaListenerEndpoint endpoint, Map<String, Object> config, Set<String> problems) {
+        checkConsumer(config, problems);
+        if (Boolean.TRUE.equals(endpoint.getBatchListener())) {
+            problems.add(NO_BATCH);
+        }
         // Spring has no getter for the endpoint's error handler.
         if (endpoint instanceof MethodKafkaListenerEndpoint
                 && new DirectFieldAccessor(endpoint).getPropertyValue("errorHandler") != null) {
@@ -143,7 +158,7 @@ final class ListenerRules {
             problems.add("remove @Async, because the effect must run in the transaction of the claim");
         }
         if (annotation(method, RetryableTopic.class).isPresent()) {
-            problems.add("remove @RetryableTopic and use outbox.inbox.retry.*");
+            problems.add(ContainerRules.NO_RETRY_TOPICS);
         }
         annotation(method, Transactional.class)
                 .map(Transactional::propagation)

@@ -23,6 +23,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
@@ -36,10 +37,14 @@ final class ManagedTransactions extends AbstractDataSource {
 
     private final DataSource dataSource;
     private final PlatformTransactionManager manager;
+    private final Optional<CommitHook> hook;
+    private final JdbcTemplate jdbc;
 
     ManagedTransactions(DataSource dataSource, PlatformTransactionManager manager) {
         this.dataSource = dataSource;
         this.manager = manager;
+        this.jdbc = new JdbcTemplate(dataSource);
+        this.hook = CommitHook.installOn(manager);
     }
 
     @Override
@@ -81,7 +86,12 @@ final class ManagedTransactions extends AbstractDataSource {
     private final class Boundary implements InvocationHandler, TransactionSynchronization {
         private final TransactionStatus status;
         private final Connection connection;
-        private CheckedCommit.Check check = statement -> statement.execute("SELECT 1");
+        private CheckedCommit.Check check = (target, suffix) -> {
+            try (Statement statement = target.createStatement()) {
+                statement.execute("SELECT 1" + suffix);
+            }
+        };
+        private boolean hooked;
         private boolean committed;
         private boolean connected = true;
 
@@ -118,10 +128,16 @@ final class ManagedTransactions extends AbstractDataSource {
             }
         }
 
-        private void commit() {
+        private void commit() throws SQLException {
             TransactionSynchronizationManager.registerSynchronization(this);
+            hooked = hook.isPresent() && CheckedCommit.commitsWithoutWriting(connection);
             try {
-                manager.commit(status);
+                if (hooked) {
+                    hook.orElseThrow()
+                            .during(status, () -> check(CheckedCommit.THEN_COMMIT), () -> manager.commit(status));
+                } else {
+                    manager.commit(status);
+                }
             } catch (RuntimeException e) {
                 if (!committed) {
                     throw e;
@@ -143,12 +159,18 @@ final class ManagedTransactions extends AbstractDataSource {
             }
         }
 
-        /** If an earlier callback swallowed an SQL error, PostgreSQL would turn COMMIT into a silent rollback. */
         @Override
         public void beforeCommit(boolean readOnly) {
-            // The template also enforces the transaction's timeout.
-            new JdbcTemplate(dataSource).execute((Statement statement) -> {
-                check.run(statement);
+            if (!hooked) {
+                check("");
+            }
+        }
+
+        /** If an earlier callback swallowed an SQL error, PostgreSQL would turn COMMIT into a silent rollback. */
+        private void check(String suffix) {
+            // The template's connection also enforces the transaction's timeout.
+            jdbc.execute((Connection timed) -> {
+                check.run(timed, suffix);
                 return true;
             });
         }

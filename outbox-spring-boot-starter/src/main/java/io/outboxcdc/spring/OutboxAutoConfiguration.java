@@ -17,6 +17,7 @@ import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitializat
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -30,6 +31,7 @@ import javax.sql.DataSource;
         })
 @ConditionalOnClass(JdbcTemplate.class)
 @EnableConfigurationProperties(OutboxProperties.class)
+@Import(RaisedEventsAutoConfiguration.class)
 public final class OutboxAutoConfiguration {
 
     @Bean
@@ -70,13 +72,6 @@ public final class OutboxAutoConfiguration {
     @DependsOn("outboxSqlInstaller")
     OutboxPublisher outboxPublisher(Outbox outbox, DataSource dataSource, OutboxProperties properties) {
         return new OutboxPublisher(outbox, dataSource, properties.lock());
-    }
-
-    /** Conditional because events also reach a parent context, whose listener would write them again. */
-    @Bean
-    @ConditionalOnMissingBean
-    static AggregateEventListener outboxAggregateEventListener(ObjectProvider<OutboxPublisher> publishers) {
-        return new AggregateEventListener(publishers);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -79,20 +79,37 @@ public record OutboxProperties(
      *
      * @param init What to install at startup, after Flyway or Liquibase.
      * @param settings Settings of the scripts without their prefix, such as partition_by=day.
+     * @param timeout How long to retry a script that other transactions block, in seconds if no unit is given.
      */
     public record Sql(
-            @DefaultValue("never") Init init, @DefaultValue Map<String, String> settings) {}
+            @DefaultValue("never") Init init,
+            @DefaultValue Map<String, String> settings,
+
+            @DefaultValue("5m") @DurationUnit(ChronoUnit.SECONDS)
+            Duration timeout) {
+
+        @ConstructorBinding
+        public Sql {
+            Assert.isTrue(!timeout.isNegative(), "outbox.sql.timeout must not be negative.");
+        }
+
+        /** Uses the default {@code timeout}. */
+        public Sql(Init init, Map<String, String> settings) {
+            this(init, settings, Duration.ofMinutes(5));
+        }
+    }
 
     /**
      * Listeners that use the inbox.
      *
      * @param table Inbox table, as schema.table.
-     * @param metricsInterval How often stored messages are counted for the gauges.
+     * @param metricsInterval How often stored messages are counted for the gauges and the health indicator.
      * @param retry Retries of failed messages.
      * @param retention Deletion of old claims.
      * @param unhandled What happens to a message whose event type has no handler.
      * @param dataSource Bean name of the inbox's data source. Defaults to that of the transaction manager, or the primary one.
      * @param transactionManager Bean name of the inbox's transaction manager. Defaults to that of the data source, or the primary one.
+     * @param workers Threads per consumer group that handle different keys in parallel. With 0, the polling threads handle the messages.
      */
     public record Inbox(
             @DefaultValue("public.inbox") String table,
@@ -101,10 +118,24 @@ public record OutboxProperties(
             @DefaultValue Retention retention,
             @DefaultValue("skip") Unhandled unhandled,
             @Nullable String dataSource,
-            @Nullable String transactionManager) {
+            @Nullable String transactionManager,
+            @DefaultValue("0") int workers) {
         @ConstructorBinding
         public Inbox {
             requirePositive("metrics-interval", metricsInterval);
+            Assert.isTrue(workers >= 0 && workers <= 1_000, "outbox.inbox.workers must be between 0 and 1000.");
+        }
+
+        /** Uses no workers. */
+        public Inbox(
+                String table,
+                Duration metricsInterval,
+                Retry retry,
+                Retention retention,
+                Unhandled unhandled,
+                @Nullable String dataSource,
+                @Nullable String transactionManager) {
+            this(table, metricsInterval, retry, retention, unhandled, dataSource, transactionManager, 0);
         }
 
         /** Uses the primary data source, and skips event types that have no handler. */

@@ -59,7 +59,11 @@ public class OutboxPublisher {
         for (Map.Entry<String, ?> header : headers.entrySet()) {
             described = described.withHeader(header.getKey(), header.getValue());
         }
-        return append(typedOutbox.obtain(), List.of(described)).get(0);
+        return publishTyped(described);
+    }
+
+    UUID publishTyped(OutboxEvent event) {
+        return append(typedOutbox.obtain(), List.of(event)).get(0);
     }
 
     /**
@@ -70,7 +74,7 @@ public class OutboxPublisher {
      */
     public UUID publish(String aggregateType, Object aggregateId, String eventType, Object payload) {
         Assert.notNull(aggregateId, "aggregateId is null. Save the entity first if its id is generated.");
-        return publish(OutboxEvent.of(aggregateType, aggregateId.toString())
+        return publish(OutboxEvent.of(aggregateType, AggregateIds.text(aggregateId, "aggregateId"))
                 .withEventType(eventType)
                 .withPayload(payload));
     }
@@ -87,7 +91,7 @@ public class OutboxPublisher {
         return publishAll(List.of(event)).get(0);
     }
 
-    /** Publishes events in order, as one JDBC batch, and returns their ids. Throws as {@link #publish(OutboxEvent)} does. */
+    /** Publishes events in order, in one round trip, and returns their ids. Throws as {@link #publish(OutboxEvent)} does. */
     public List<UUID> publishAll(List<OutboxEvent> events) {
         return append(outbox, events);
     }
@@ -100,7 +104,7 @@ public class OutboxPublisher {
         Assert.notNull(aggregateId, "aggregateId is null.");
         TransactionTracker.requireWritable(dataSource);
         jdbc.execute((ConnectionCallback<Boolean>) connection -> {
-            outbox.lock(connection, aggregateType, aggregateId.toString());
+            outbox.lock(connection, aggregateType, AggregateIds.text(aggregateId, "aggregateId"));
             return true;
         });
     }

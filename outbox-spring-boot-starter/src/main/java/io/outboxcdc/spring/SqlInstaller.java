@@ -9,7 +9,7 @@ import org.springframework.beans.factory.InitializingBean;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.sql.SQLTimeoutException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,9 +19,6 @@ import javax.sql.DataSource;
 final class SqlInstaller implements InitializingBean {
 
     private static final Log LOG = LogFactory.getLog(SqlInstaller.class);
-
-    /** Serializes instances that start together. */
-    private static final String LOCK = "hashtextextended('outbox installation', 0)";
 
     private final Supplier<DataSource> dataSource;
     private final Supplier<Optional<DataSource>> inboxSource;
@@ -35,7 +32,7 @@ final class SqlInstaller implements InitializingBean {
     }
 
     @Override
-    public void afterPropertiesSet() throws SQLException {
+    public void afterPropertiesSet() throws SQLException, InterruptedException {
         switch (properties.sql().init()) {
             case NEVER -> {}
             case ALWAYS -> installAll(scripts());
@@ -48,7 +45,7 @@ final class SqlInstaller implements InitializingBean {
         }
     }
 
-    private void installAll(SqlScripts scripts) throws SQLException {
+    private void installAll(SqlScripts scripts) throws SQLException, InterruptedException {
         Optional<DataSource> inbox = inboxSource.get();
         apply(scripts, dataSource.get());
         if (inbox.isPresent()) {
@@ -56,7 +53,7 @@ final class SqlInstaller implements InitializingBean {
         }
     }
 
-    private void installInbox(DataSource target) throws SQLException {
+    private void installInbox(DataSource target) throws SQLException, InterruptedException {
         apply(scripts().only("70_inbox.sql"), target);
     }
 
@@ -72,19 +69,21 @@ final class SqlInstaller implements InitializingBean {
         return scripts;
     }
 
-    private void apply(SqlScripts scripts, DataSource target) throws SQLException {
+    private void apply(SqlScripts scripts, DataSource target) throws SQLException, InterruptedException {
         LOG.info("Applying the outbox SQL. Creating a replication slot waits for open write transactions to end.");
-        try (Connection connection = target.getConnection();
-                Statement statement = connection.createStatement()) {
+        try (Connection connection = target.getConnection()) {
             boolean autoCommit = connection.getAutoCommit();
             connection.setAutoCommit(true);
-            statement.execute("SELECT pg_advisory_lock(" + LOCK + ")");
             try {
-                scripts.applyTo(connection)
+                scripts.applyTo(connection, properties.sql().timeout(), LOG::info)
                         .forEach(script -> script.notices().forEach(notice -> LOG.info(script.name() + ": " + notice)));
+            } catch (SQLTimeoutException e) {
+                throw new IllegalStateException(
+                        "Cannot install the outbox SQL: " + e.getMessage()
+                                + ". Find its session in pg_stat_activity, or raise outbox.sql.timeout.",
+                        e);
             } finally {
                 if (!connection.isClosed()) {
-                    statement.execute("SELECT pg_advisory_unlock(" + LOCK + ")");
                     connection.setAutoCommit(autoCommit);
                 }
             }

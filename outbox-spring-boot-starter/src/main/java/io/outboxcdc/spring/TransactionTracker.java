@@ -72,11 +72,16 @@ final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager) {
-            List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-            listeners.add(new Begin());
-            manager.setTransactionExecutionListeners(listeners);
+            addListener(manager, new Begin());
         }
         return bean;
+    }
+
+    /** Replaces the collection, which may be immutable or in use. */
+    static void addListener(ConfigurableTransactionManager manager, TransactionExecutionListener listener) {
+        List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+        listeners.add(listener);
+        manager.setTransactionExecutionListeners(listeners);
     }
 
     @Override

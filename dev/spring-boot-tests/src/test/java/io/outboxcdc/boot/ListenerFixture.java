@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -30,10 +31,14 @@ abstract class ListenerFixture {
     static final String INBOX = "inboxContainerFactory";
     static final String TOPIC = "${topic}";
 
+    /** InboxConsumer needs kafka-clients 4.0, and Boot 3.5 has an earlier version. */
+    static final boolean HAS_INBOX_CONSUMER = !SpringBootVersion.getVersion().startsWith("3");
+
     final String topic = UUID.randomUUID().toString();
     final String url = Postgres.newDatabase();
     final JdbcTemplate database = Postgres.jdbc(url);
     ConfigurableApplicationContext context;
+    String servers;
     private KafkaProducer<String, String> producer;
 
     @AggregateEvent
@@ -53,11 +58,20 @@ abstract class ListenerFixture {
         }
     }
 
+    /** Creates the topic and the table, so that a test can send records before it starts the application. */
+    void prepare() {
+        if (producer == null) {
+            servers = Broker.with(topic);
+            database.execute("CREATE TABLE effect (text text, seq serial)");
+            producer = new KafkaProducer<>(
+                    Map.of("bootstrap.servers", servers, "linger.ms", 0),
+                    new StringSerializer(),
+                    new StringSerializer());
+        }
+    }
+
     void start(Class<?> listener, String... properties) {
-        String servers = Broker.with(topic);
-        database.execute("CREATE TABLE effect (text text, seq serial)");
-        producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", servers), new StringSerializer(), new StringSerializer());
+        prepare();
         context = Application.on(
                         url,
                         Application.WITHOUT_JPA,
@@ -83,6 +97,16 @@ abstract class ListenerFixture {
 
     UUID place(String key, String item) {
         return send(key, "OrderPlaced", "{\"item\": \"" + item + "\"}");
+    }
+
+    /** Sends an event to this partition, which may be newer than the metadata of the fixture's producer. */
+    void placeIn(String target, int partition, String item) {
+        try (var fresh = new KafkaProducer<>(
+                Map.of("bootstrap.servers", servers), new StringSerializer(), new StringSerializer())) {
+            var record = new ProducerRecord<>(target, partition, item, "{\"item\": \"" + item + "\"}");
+            record.headers().add("eventType", "OrderPlaced".getBytes(StandardCharsets.UTF_8));
+            assertThat(fresh.send(record)).succeedsWithin(Program.PATIENCE);
+        }
     }
 
     void cancel(String key) {

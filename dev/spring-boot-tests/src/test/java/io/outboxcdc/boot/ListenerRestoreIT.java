@@ -2,7 +2,7 @@ package io.outboxcdc.boot;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.annotation.TopicPartition;
@@ -34,9 +34,10 @@ class ListenerRestoreIT extends ListenerFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Orders.class, AssignedOrders.class})
-    void lostEffectsAreRepeatedInOrderWhetherTheListenerWasBusyIdleOrStopped(Class<?> listener, CapturedOutput log) {
-        start(listener);
+    @CsvSource({"false, 0", "true, 0", "false, 2"})
+    void lostEffectsAreRepeatedInOrderWhetherTheListenerWasBusyIdleOrStopped(
+            boolean assigned, int workers, CapturedOutput log) {
+        start(assigned ? AssignedOrders.class : Orders.class, "outbox.inbox.workers=" + workers);
         place("k", "a");
         awaitEffects("a");
         onEachTable("CREATE TABLE %1$s_backup AS TABLE %1$s");

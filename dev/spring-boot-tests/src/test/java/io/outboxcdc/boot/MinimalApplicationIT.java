@@ -8,12 +8,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.transaction.support.TransactionTemplate;
 
-import java.io.File;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,11 +35,9 @@ class MinimalApplicationIT {
     void publishesWithoutTheOptionalLibraries(String alsoAbsent, @TempDir Path folder) throws Exception {
         String otherJackson =
                 SpringBootVersion.getVersion().startsWith("3") ? "jackson-databind-3" : "jackson-databind-2";
-        Pattern absent = Pattern.compile(
-                "micrometer-(core|tracing|metrics)|actuator|brave|hibernate|jpa|flyway|" + otherJackson + alsoAbsent);
-        String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> !absent.matcher(new File(entry).getName()).find())
-                .collect(Collectors.joining(File.pathSeparator));
+        String classPath = Program.classPathWithout(
+                "micrometer-(core|tracing|metrics)|actuator|health|brave|hibernate|jpa|spring-orm|flyway|modulith|r2dbc|kotlin|"
+                        + otherJackson + alsoAbsent);
         String url = Postgres.newDatabase();
 
         try (Program program =

@@ -1,13 +1,16 @@
 package io.outboxcdc.boot;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -56,5 +59,18 @@ public record Program(Process process, Path log) implements AutoCloseable {
         if (!process.waitFor(1, TimeUnit.MINUTES)) {
             process.destroyForcibly().waitFor();
         }
+    }
+
+    static String classPath() {
+        return classPathWithout("^$");
+    }
+
+    /** This JVM's class path, without the jars whose names contain a match. */
+    static String classPathWithout(String regex) {
+        Pattern absent = Pattern.compile(regex);
+        return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(entry -> !absent.matcher(new File(entry).getName()).find())
+                .map(entry -> new File(entry).getAbsolutePath())
+                .collect(Collectors.joining(File.pathSeparator));
     }
 }

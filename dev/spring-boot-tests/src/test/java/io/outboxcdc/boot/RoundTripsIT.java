@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.listener.MessageListenerContainer;
@@ -23,11 +24,10 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** What the inbox costs on a network, beside a plain transactional listener. Each effect is one statement. */
 class RoundTripsIT extends ListenerFixture {
-
-    private static final List<String> CONTENDERS = List.of("plain", "listener", "consumer");
 
     private record Call(int roundTrips, long nanos) {}
 
@@ -43,7 +43,7 @@ class RoundTripsIT extends ListenerFixture {
 
         @KafkaListener(
                 id = "listener",
-                groupId = TOPIC,
+                groupId = TOPIC + "${group:}",
                 topics = TOPIC,
                 autoStartup = "false",
                 containerFactory = INBOX)
@@ -72,53 +72,73 @@ class RoundTripsIT extends ListenerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {Application.WITHOUT_JPA, "spring.autoconfigure.exclude="})
-    void theInboxAddsTwoRoundTripsToATransaction(String manager) throws Exception {
+    void theInboxAddsOneRoundTripToATransaction(String manager) throws Exception {
         startWith(Duration.ZERO, 1, manager);
         fill(40);
 
-        assertThat(CONTENDERS)
-                .map(name -> usualRoundTrips(consume(name, 40, 1)))
-                .containsExactly(2, 4, 4);
+        assertThat(usualRoundTrips(consume(context, "plain", 40, 1))).isEqualTo(2);
+        List<String> inboxes = HAS_INBOX_CONSUMER ? List.of("listener", "consumer") : List.of("listener");
+        assertThat(inboxes)
+                .map(name -> usualRoundTrips(consume(context, name, 40, 1)))
+                .containsOnly(3);
         assertThat(column("SELECT max(next_offset) FROM inbox_offset GROUP BY consumer"))
-                .containsExactly("40", "40");
+                .hasSameSizeAs(inboxes)
+                .containsOnly("40");
 
         Listeners listeners = context.getBean(Listeners.class);
         listeners.calls().clear();
         for (int i = 0; i < 40; i++) {
             Inbox.of("once").handleOnce(context.getBean(DataSource.class), "m" + i, listeners::insert);
         }
-        assertThat(usualRoundTrips(listeners.calls())).isEqualTo(4);
+        assertThat(usualRoundTrips(listeners.calls())).isEqualTo(3);
     }
 
     @Test
     @Tag("full")
     void aLargePollSharesItsRoundTrips() {
+        assumeTrue(HAS_INBOX_CONSUMER);
         startWith(Duration.ZERO, 1, Application.WITHOUT_JPA);
         fill(600);
 
-        assertThat(usualRoundTrips(consume("consumer", 600, 600))).isOne();
+        assertThat(usualRoundTrips(consume(context, "consumer", 600, 600))).isOne();
         assertThat(column("SELECT count(*) FROM effect")).containsExactly("600");
     }
 
     @Test
     @Tag("benchmark")
     void printsTheRatesAtTwoMilliseconds() {
-        int messages = 500;
         startWith(Duration.ofMillis(2), 100, Application.WITHOUT_JPA);
-        for (String round : List.of("Warm-up", "Round 1", "Round 2", "Round 3")) {
-            fill(messages);
-            for (String name : CONTENDERS) {
-                List<Call> calls = consume(name, messages, 100);
-                Call first = calls.get(0);
-                Call last = calls.get(messages - 1);
+        try (ConfigurableApplicationContext parallel = withWorkers(16)) {
+            for (String round : List.of("Warm-up", "Round 1", "Round 2", "Round 3")) {
+                fill(1_000);
+                double plain = rate(consume(context, "plain", 1_000, 100));
+                double listener = rate(consume(context, "listener", 1_000, 100));
+                double workers = rate(consume(parallel, "listener", 1_000, 100));
+                double consumer = rate(consume(context, "consumer", 1_000, 100));
                 System.out.printf(
-                        "%s, %s: %.0f messages/s, %.2f round trips each%n",
-                        round,
-                        name,
-                        (messages - 1) * 1e9 / (last.nanos - first.nanos),
-                        (last.roundTrips - first.roundTrips) / (messages - 1.0));
+                        "%s: plain %.0f messages/s; times that: listener %.2f, 16 workers %.2f, InboxConsumer %.2f%n",
+                        round, plain, listener / plain, workers / plain, consumer / plain);
             }
         }
+    }
+
+    private ConfigurableApplicationContext withWorkers(int workers) {
+        return Application.on(
+                        RoundTripSockets.url(url, Duration.ofMillis(2)),
+                        Application.WITHOUT_JPA,
+                        "topic=" + topic,
+                        "group=workers",
+                        "outbox.inbox.workers=" + workers,
+                        "spring.datasource.hikari.maximum-pool-size=" + (workers + 2),
+                        "spring.flyway.enabled=false",
+                        "spring.kafka.bootstrap-servers=" + servers,
+                        "spring.kafka.consumer.max-poll-records=100")
+                .sources(Listeners.class)
+                .run();
+    }
+
+    private static double rate(List<Call> calls) {
+        return (calls.size() - 1) * 1e9 / (calls.get(calls.size() - 1).nanos - calls.get(0).nanos);
     }
 
     private void startWith(Duration roundTrip, int recordsPerPoll, String manager) {
@@ -131,11 +151,12 @@ class RoundTripsIT extends ListenerFixture {
     }
 
     private void fill(int messages) {
-        IntStream.range(0, messages).parallel().forEach(key -> place("k" + key, "book"));
+        IntStream.range(0, messages).parallel().forEach(key -> place("k" + key % 100, "book"));
     }
 
-    private List<Call> consume(String contender, int messages, int recordsPerPoll) {
-        Listeners listeners = context.getBean(Listeners.class);
+    private List<Call> consume(
+            ConfigurableApplicationContext application, String contender, int messages, int recordsPerPoll) {
+        Listeners listeners = application.getBean(Listeners.class);
         listeners.calls().clear();
         Runnable stop;
         if (contender.equals("consumer")) {
@@ -153,7 +174,7 @@ class RoundTripsIT extends ListenerFixture {
             stop = consumer::close;
         } else {
             MessageListenerContainer container = Objects.requireNonNull(
-                    context.getBean(KafkaListenerEndpointRegistry.class).getListenerContainer(contender));
+                    application.getBean(KafkaListenerEndpointRegistry.class).getListenerContainer(contender));
             container.start();
             stop = container::stop;
         }

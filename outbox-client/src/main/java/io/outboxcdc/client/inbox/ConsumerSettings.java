@@ -45,7 +45,17 @@ final class ConsumerSettings {
         settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
         settings.putAll(given);
         settings.putAll(FIXED);
+        if (startsAtEnd(given)) {
+            settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        }
         return settings;
+    }
+
+    /** Whether the application asks for {@code latest}, which {@link StartOffsets} implements in place of Kafka. */
+    static boolean startsAtEnd(Map<String, Object> given) {
+        return String.valueOf(given.get(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG))
+                .strip()
+                .equalsIgnoreCase("latest");
     }
 
     /**

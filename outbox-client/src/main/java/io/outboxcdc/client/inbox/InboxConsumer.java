@@ -95,14 +95,18 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
                                 deadLetterSink,
                                 counters,
                                 () -> aborted),
-                        counters);
+                        counters,
+                        () -> true);
                 // Declared last and so closed first, which releases the partitions while a worker is still finishing.
                 KafkaConsumer<byte[], byte[]> kafka = new KafkaConsumer<>(
                         ConsumerSettings.forConsumer(settings.kafka, settings.inbox.consumer()),
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer())) {
             OffsetTracker tracker = new OffsetTracker(kafka, settings.dataSource, settings.inbox);
-            Consumer<byte[], byte[]> tracked = TrackingProxy.of(kafka, tracker);
+            Consumer<byte[], byte[]> tracked = TrackingProxy.of(
+                    kafka,
+                    tracker,
+                    new StartOffsets(kafka, settings.inbox, ConsumerSettings.startsAtEnd(settings.kafka)));
             Intake intake = new Intake(
                     settings.dataSource,
                     settings.inbox,
@@ -138,7 +142,7 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
             try {
                 List<InboxMessage> messages = reader.messages(records);
                 if (intake.take(messages)) {
-                    workers.wake();
+                    workers.wake(messages.size());
                 }
                 backoff.reset();
             } catch (ShutdownException e) {

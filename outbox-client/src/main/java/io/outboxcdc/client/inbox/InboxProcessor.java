@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 
@@ -18,6 +19,9 @@ import javax.sql.DataSource;
  * can cover several lanes, and a lane has one processor at a time across all instances. Thread-safe.
  */
 final class InboxProcessor {
+
+    /** While new messages keep the workers busy, a query that found no retries is repeated only after this time. */
+    private static final long RETRY_QUERY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final DataSource dataSource;
     private final String consumer;
@@ -32,6 +36,8 @@ final class InboxProcessor {
 
     /** The failure searches that a database outage interrupted, to be resumed in a later round. */
     private final Queue<FailureSearch> searches = new ConcurrentLinkedQueue<>();
+
+    private volatile long nextRetryQuery = System.nanoTime();
 
     InboxProcessor(
             DataSource dataSource,
@@ -74,7 +80,15 @@ final class InboxProcessor {
             return runBatch(suspended);
         }
         boolean worked = runBatch(new FailureSearch(newLanes));
-        return runBatch(new FailureSearch(failedLanes)) || worked;
+        if (worked && System.nanoTime() - nextRetryQuery < 0) {
+            return true;
+        }
+        nextRetryQuery = System.nanoTime() + RETRY_QUERY_PAUSE_NANOS;
+        if (!runBatch(new FailureSearch(failedLanes))) {
+            return worked;
+        }
+        nextRetryQuery = System.nanoTime();
+        return true;
     }
 
     /**
@@ -144,7 +158,9 @@ final class InboxProcessor {
                 sendDeadLetters(transaction, deadLetters);
                 return true;
             }
-            store.remove(connection, messages.stream().map(StoredMessage::seq).toList());
+            store.remove(messages.stream().map(StoredMessage::seq).toList())
+                    .then(transaction.commitGuard())
+                    .run(connection);
             Connection handlersView = transaction.forHandlers();
             // Handlers run last, so that any later failure can be attributed to them.
             long begin = System.nanoTime();
@@ -154,7 +170,7 @@ final class InboxProcessor {
             }
             long nanos = System.nanoTime() - begin;
             attempt.commit(transaction);
-            lanes.ended(locked.get(locked.size() - 1), messages.size(), nanos);
+            lanes.ended(messages.size(), nanos);
         }
         counters.handled.add(tried.size());
         return true;
@@ -197,7 +213,7 @@ final class InboxProcessor {
                 recordFailure(transaction.connection(), deadLetters.get(i), e);
             }
         }
-        store.remove(transaction.connection(), sent);
+        store.remove(sent).run(transaction.connection());
         transaction.commit();
         counters.deadLetters.add(sent.size());
     }

@@ -3,18 +3,21 @@ package io.outboxcdc.client.inbox;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
+import java.io.Closeable;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 
 /**
  * The inbox for a framework that owns the poll loop. It deduplicates, retries and keeps order per key as
- * {@link InboxConsumer} does, but with one transaction per message and no threads of its own.
+ * {@link InboxConsumer} does, but with one transaction per message, and no threads unless you {@linkplain #startWorkers start workers}.
  *
  * <p>Thread-safe, provided that the records of a partition arrive one at a time and in order.
  */
@@ -24,15 +27,17 @@ public final class InboxReceiver {
     private final Records records = new Records(counters);
     private final DataSource dataSource;
     private final Inbox inbox;
-    private final Function<Claims, Intake> intakes;
+    private final MessageStore store;
+    private final MessageHandler handler;
     private final TrackingProxy.Receiver withoutOffsets;
     private final InboxProcessor processor;
+    private volatile @Nullable Workers workers;
 
     private InboxReceiver(DataSource dataSource, Inbox inbox, RetryPolicy retry, MessageHandler handler) {
-        MessageStore store = new MessageStore(inbox.consumer(), retry, inbox.table());
+        this.store = new MessageStore(inbox.consumer(), retry, inbox.table());
         this.dataSource = dataSource;
         this.inbox = inbox;
-        this.intakes = claims -> new Intake(dataSource, inbox, claims, store, handler, false, counters, () -> false);
+        this.handler = handler;
         this.withoutOffsets = receiver(Claims.withoutOffsets(inbox));
         this.processor = new InboxProcessor(
                 dataSource, inbox.consumer(), store, retry, handler, DeadLetterSink.NONE, counters, () -> false);
@@ -69,12 +74,51 @@ public final class InboxReceiver {
      * @throws IllegalArgumentException if it has already subscribed
      */
     public ReceivingConsumer attach(Consumer<byte[], byte[]> kafka) {
+        return attach(kafka, false);
+    }
+
+    /**
+     * As {@link #attach}, but a group starts at the end of each existing topic for which it has no offsets. Use it in place of
+     * {@code auto.offset.reset=latest}, which also skips the first records of partitions that are added later.
+     *
+     * @param kafka also has {@code auto.offset.reset=earliest}
+     */
+    public ReceivingConsumer attachAtEnd(Consumer<byte[], byte[]> kafka) {
+        return attach(kafka, true);
+    }
+
+    private ReceivingConsumer attach(Consumer<byte[], byte[]> kafka, boolean atEnd) {
         if (!kafka.subscription().isEmpty()) {
             throw new IllegalArgumentException(
                     "The consumer has already subscribed. Attach it first, and subscribe with the returned consumer.");
         }
         OffsetTracker tracker = new OffsetTracker(kafka, dataSource, inbox);
-        return TrackingProxy.of(kafka, tracker, receiver(tracker));
+        Workers running = workers;
+        return TrackingProxy.of(
+                kafka,
+                tracker,
+                new StartOffsets(kafka, inbox, atEnd),
+                running == null ? receiver(tracker) : new PollStorage(intake(tracker, true), counters, running));
+    }
+
+    /**
+     * Handles different keys in parallel. Consumers that are attached afterwards only store their records, and these threads
+     * handle them, with their retries. Each thread needs a connection. Call it at most once.
+     *
+     * @param active the threads take no further message while it is false
+     * @return stops the threads, and waits up to 30 seconds for their handlers
+     */
+    public Closeable startWorkers(int number, BooleanSupplier active) {
+        if (number < 1 || workers != null) {
+            throw new IllegalArgumentException("Start the workers only once, and at least one.");
+        }
+        Workers started = Workers.start(number, inbox.consumer(), processor, counters, active);
+        workers = started;
+        return () -> started.close(Duration.ofSeconds(30));
+    }
+
+    private Intake intake(Claims claims, boolean storeFirst) {
+        return new Intake(dataSource, inbox, claims, store, handler, storeFirst, counters, () -> false);
     }
 
     private TrackingProxy.Receiver receiver(Claims claims) {
@@ -83,7 +127,7 @@ public final class InboxReceiver {
         Map<TopicPartition, Intake> unfinished = new ConcurrentHashMap<>();
         return record -> {
             TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-            Intake intake = Objects.requireNonNullElseGet(unfinished.remove(partition), () -> intakes.apply(claims));
+            Intake intake = Objects.requireNonNullElseGet(unfinished.remove(partition), () -> intake(claims, false));
             try {
                 intake.takeOne(records.messages(List.of(record)).get(0));
             } catch (SQLException e) {

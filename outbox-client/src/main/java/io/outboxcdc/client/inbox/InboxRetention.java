@@ -20,6 +20,7 @@ public final class InboxRetention {
     public static final Duration DEFAULT_WINDOW = Duration.ofDays(30);
 
     private static final int BATCH = 5_000;
+    private static final int BATCH_TIMEOUT_SECONDS = 60;
 
     private static final String DELETE_EXPIRED = """
             DELETE FROM %1$s WHERE ctid = ANY (ARRAY(
@@ -80,7 +81,7 @@ public final class InboxRetention {
      * Deletes all claims that are older than the window.
      *
      * @return the number of deleted claims
-     * @throws SQLException if a batch fails; earlier batches stay deleted
+     * @throws SQLException if a batch fails or takes a minute; earlier batches stay deleted
      */
     public long forget() throws SQLException {
         long forgotten = 0;
@@ -92,6 +93,7 @@ public final class InboxRetention {
                 statement.setString(1, consumer);
                 statement.setLong(2, window.toMillis());
                 statement.setInt(3, BATCH);
+                statement.setQueryTimeout(BATCH_TIMEOUT_SECONDS);
                 deleted = statement.executeUpdate();
                 transaction.commit();
             }

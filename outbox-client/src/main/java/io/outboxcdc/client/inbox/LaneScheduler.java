@@ -77,14 +77,16 @@ final class LaneScheduler {
         long end = nanoTime.getAsLong();
         if (locked.isEmpty() && end - begin > SLOW_QUERY_NANOS) {
             nextQuery = end + SLOW_QUERY_PAUSE_FACTOR * (end - begin);
+        } else if (!locked.isEmpty()) {
+            // At once, so that other workers need not pass over these lanes.
+            lastLane = locked.get(locked.size() - 1);
         }
         return locked;
     }
 
-    /** Records a finished batch, which determines the size and the first lane of the next one. */
-    void ended(UUID lane, int messages, long nanos) {
+    /** Records a finished batch, which determines the size of the next one. */
+    void ended(int messages, long nanos) {
         long each = Math.max(1, nanos / messages);
         batchSize = (int) Math.max(1, Math.min(maxMessages, TARGET_BATCH_NANOS / each));
-        lastLane = lane;
     }
 }

@@ -76,7 +76,7 @@ record LossCheck(
         }
     }
 
-    /** Never seeks before the earliest offset, where {@code auto.offset.reset=latest} would skip the whole partition. */
+    /** Never seeks before the earliest offset, where {@code auto.offset.reset} could skip the whole partition. */
     private OffsetAndMetadata rewind(TopicPartition partition, long lostFrom, long earliest) {
         long offset = Math.max(lostFrom, earliest);
         kafka.seek(partition, offset);

@@ -175,11 +175,9 @@ final class MessageStore {
                 StoredHeaders.read(row));
     }
 
-    void remove(Connection connection, Collection<Long> seqs) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(REMOVE.formatted(messageTable))) {
-            statement.setArray(1, connection.createArrayOf("bigint", seqs.toArray()));
-            statement.executeUpdate();
-        }
+    RoundTrip remove(Collection<Long> seqs) {
+        long[] array = seqs.stream().mapToLong(Long::longValue).toArray();
+        return new RoundTrip().add(REMOVE.formatted(messageTable), List.of(array), executed -> {});
     }
 
     /** Records a failed attempt. Returns false if the message is no longer stored. */

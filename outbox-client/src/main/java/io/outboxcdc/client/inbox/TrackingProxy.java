@@ -31,29 +31,39 @@ final class TrackingProxy implements InvocationHandler {
 
     interface Receiver {
         void receive(ConsumerRecord<byte[], byte[]> record) throws SQLException;
+
+        /** Announces the records that the application is about to receive. */
+        default void polled(ConsumerRecords<byte[], byte[]> records) {}
     }
 
     private final Consumer<byte[], byte[]> kafka;
     private final OffsetTracker tracker;
     private final AssignedPartitions partitions;
+    private final StartOffsets start;
 
-    private TrackingProxy(Consumer<byte[], byte[]> kafka, OffsetTracker tracker) {
+    private TrackingProxy(Consumer<byte[], byte[]> kafka, OffsetTracker tracker, StartOffsets start) {
+        this.start = start;
         this.kafka = kafka;
         this.tracker = tracker;
         this.partitions = tracker.partitions();
     }
 
     @SuppressWarnings("unchecked") // The proxy has the record types of the consumer that it wraps.
-    static Consumer<byte[], byte[]> of(Consumer<byte[], byte[]> kafka, OffsetTracker tracker) {
-        return proxy(Consumer.class, new TrackingProxy(kafka, tracker));
+    static Consumer<byte[], byte[]> of(Consumer<byte[], byte[]> kafka, OffsetTracker tracker, StartOffsets start) {
+        return proxy(Consumer.class, new TrackingProxy(kafka, tracker, start));
     }
 
     @SuppressWarnings("unchecked") // receive declares the type of its argument.
-    static ReceivingConsumer of(Consumer<byte[], byte[]> kafka, OffsetTracker tracker, Receiver receiver) {
-        TrackingProxy tracking = new TrackingProxy(kafka, tracker);
+    static ReceivingConsumer of(
+            Consumer<byte[], byte[]> kafka, OffsetTracker tracker, StartOffsets start, Receiver receiver) {
+        TrackingProxy tracking = new TrackingProxy(kafka, tracker, start);
         return proxy(ReceivingConsumer.class, (proxy, method, arguments) -> {
             if (method.getDeclaringClass() != ReceivingConsumer.class) {
-                return tracking.invoke(proxy, method, arguments);
+                Object result = tracking.invoke(proxy, method, arguments);
+                if (result instanceof ConsumerRecords<?, ?> records && !records.isEmpty()) {
+                    receiver.polled((ConsumerRecords<byte[], byte[]>) records);
+                }
+                return result;
             }
             receiver.receive((ConsumerRecord<byte[], byte[]>) arguments[0]);
             return null;
@@ -102,12 +112,16 @@ final class TrackingProxy implements InvocationHandler {
                 partitions.unload(partitions.all().stream()
                         .filter(Predicate.not(kafka.assignment()::contains))
                         .toList());
+            case "poll", "position" -> start.settle();
             default -> {}
         }
         Method overload = types.size() == method.getParameterCount()
                 ? method
                 : Consumer.class.getMethod(method.getName(), types.toArray(Class<?>[]::new));
         Object result = call(kafka, overload, arguments.toArray());
+        if (method.getName().equals("assign")) {
+            start.add(kafka.assignment());
+        }
         return result instanceof ConsumerRecords<?, ?> records
                 ? tracker.afterPoll((ConsumerRecords<byte[], byte[]>) records)
                 : result;
@@ -120,7 +134,13 @@ final class TrackingProxy implements InvocationHandler {
             @Override
             public void onPartitionsAssigned(Collection<TopicPartition> assigned) {
                 partitions.unload(assigned);
-                next.ifPresent(listener -> listener.onPartitionsAssigned(assigned));
+                start.add(assigned);
+                try {
+                    // A failure ends the poll before it returns records.
+                    start.settle();
+                } finally {
+                    next.ifPresent(listener -> listener.onPartitionsAssigned(assigned));
+                }
             }
 
             @Override

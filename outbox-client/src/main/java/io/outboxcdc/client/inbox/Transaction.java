@@ -3,6 +3,7 @@ package io.outboxcdc.client.inbox;
 import io.outboxcdc.client.internal.CheckedCommit;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -107,10 +108,7 @@ final class Transaction implements AutoCloseable {
         } else if (connection instanceof CheckedCommit managed) {
             managed.commit(this::allowCommit);
         } else {
-            // COMMIT is not sent with the check, because a wrapper's commit() may still write.
-            try (Statement statement = connection.createStatement()) {
-                allowCommit(statement);
-            }
+            allowCommit(connection, CheckedCommit.commitsWithoutWriting(connection) ? CheckedCommit.THEN_COMMIT : "");
             connection.commit();
         }
         ended = true;
@@ -122,9 +120,9 @@ final class Transaction implements AutoCloseable {
         ended = true;
     }
 
-    private void allowCommit(Statement statement) throws SQLException {
-        try {
-            statement.execute(SESSION + "; " + ALLOW_COMMIT);
+    private void allowCommit(Connection target, String suffix) throws SQLException {
+        try (PreparedStatement statement = target.prepareStatement(SESSION + "; " + ALLOW_COMMIT + suffix)) {
+            statement.execute();
             sessionChanged = !sessionOf(statement).equals(session);
         } catch (SQLException e) {
             if (INVALID_CURSOR_NAME.equals(e.getSQLState())) {

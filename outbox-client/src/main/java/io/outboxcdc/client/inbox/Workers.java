@@ -3,10 +3,13 @@ package io.outboxcdc.client.inbox;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Threads that handle stored messages. They run when woken, and poll every half second for retries that became due. */
 final class Workers implements AutoCloseable {
@@ -16,31 +19,35 @@ final class Workers implements AutoCloseable {
     private final String consumer;
     private final InboxProcessor processor;
     private final Counters counters;
+    private final BooleanSupplier active;
     private final Semaphore wakeUps = new Semaphore(0);
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopping;
     private volatile @Nullable Error fatalError;
 
-    private Workers(String consumer, InboxProcessor processor, Counters counters) {
+    private Workers(String consumer, InboxProcessor processor, Counters counters, BooleanSupplier active) {
+        this.active = active;
         this.consumer = consumer;
         this.processor = processor;
         this.counters = counters;
     }
 
-    static Workers start(int number, String consumer, InboxProcessor processor, Counters counters) {
-        Workers workers = new Workers(consumer, processor, counters);
+    /** The workers take no further message while {@code active} is false. */
+    static Workers start(
+            int number, String consumer, InboxProcessor processor, Counters counters, BooleanSupplier active) {
+        Workers workers = new Workers(consumer, processor, counters, active);
         for (int i = 0; i < number; i++) {
             Thread thread = new Thread(workers::work, "inbox-" + consumer + "-worker-" + i);
+            thread.setDaemon(true);
             workers.threads.add(thread);
             thread.start();
         }
         return workers;
     }
 
-    void wake() {
-        if (wakeUps.availablePermits() < threads.size()) {
-            wakeUps.release(threads.size());
-        }
+    /** Wakes a worker for each of this many new messages. */
+    void wake(int messages) {
+        wakeUps.release(Math.max(0, Math.min(messages, threads.size() - wakeUps.availablePermits())));
     }
 
     private void work() {
@@ -49,7 +56,7 @@ final class Workers implements AutoCloseable {
             while (!stopping) {
                 long pause = POLL_MILLIS;
                 try {
-                    while (!stopping && processor.round()) {
+                    while (!stopping && active.getAsBoolean() && processor.round()) {
                         backoff.reset();
                     }
                 } catch (ShutdownException e) {
@@ -87,17 +94,24 @@ final class Workers implements AutoCloseable {
     /** Stops the workers, and waits for their current batches. */
     @Override
     public void close() {
+        close(ChronoUnit.CENTURIES.getDuration());
+    }
+
+    /** As {@link #close()}, but interrupts the workers that are still in a handler after {@code patience}, and returns. */
+    void close(Duration patience) {
+        long deadline = System.nanoTime() + patience.toNanos();
         stopping = true;
         wakeUps.release(threads.size());
         boolean interrupted = false;
         for (Thread thread : threads) {
-            while (thread.isAlive()) {
+            while (thread.isAlive() && deadline - System.nanoTime() > 0) {
                 try {
-                    thread.join();
+                    TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }
             }
+            thread.interrupt();
         }
         if (interrupted) {
             Thread.currentThread().interrupt();

@@ -1,7 +1,7 @@
 package io.outboxcdc.client.internal;
 
+import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 
 /**
  * A connection whose commit first runs the application's callbacks. The transaction is checked once, after the callbacks, which
@@ -11,9 +11,22 @@ public interface CheckedCommit {
 
     /** Throws if the transaction must not commit. */
     interface Check {
-        void run(Statement statement) throws SQLException;
+
+        /** @param suffix SQL to send after the check, in the same round trip: empty, or {@link #THEN_COMMIT} */
+        void run(Connection connection, String suffix) throws SQLException;
     }
+
+    /** The server skips this if the check fails. Otherwise, the driver's {@code commit()} then has nothing to send. */
+    String THEN_COMMIT = "; COMMIT";
 
     /** Runs the callbacks and the check, and then commits. */
     void commit(Check check) throws SQLException;
+
+    /** Whether {@link #THEN_COMMIT} is safe. The {@code commit()} of an unknown wrapper may still write. */
+    static boolean commitsWithoutWriting(Connection connection) throws SQLException {
+        Connection inner = connection.getClass().getName().startsWith("com.zaxxer.hikari.")
+                ? connection.unwrap(Connection.class)
+                : connection;
+        return inner.getClass().getName().equals("org.postgresql.jdbc.PgConnection");
+    }
 }

@@ -1,0 +1,86 @@
+package io.outboxcdc.spring;
+
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.util.ClassUtils;
+
+import java.io.Serializable;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Creates the inbox's health indicator. It uses reflection, because Boot 4 moved the health classes to another package. */
+final class InboxHealth implements FactoryBean<Object> {
+
+    /** Boot ignores DEGRADED when it combines statuses, so a parked message fails no probe. */
+    private enum Status {
+        UP,
+        DEGRADED,
+        DOWN
+    }
+
+    private static final ClassLoader LOADER = InboxHealth.class.getClassLoader();
+
+    /** Empty on Boot 4 without its health module. */
+    private static final Optional<String> PACKAGE = Stream.of(
+                    "org.springframework.boot.health.contributor.", "org.springframework.boot.actuate.health.")
+            .filter(name -> ClassUtils.isPresent(name + "HealthIndicator", LOADER))
+            .findFirst();
+
+    private final Supplier<List<InboxGroups.Group>> groups;
+
+    InboxHealth(Supplier<List<InboxGroups.Group>> groups) {
+        this.groups = groups;
+    }
+
+    @Override
+    public Class<?> getObjectType() {
+        return PACKAGE.isPresent() ? type("HealthIndicator") : Serializable.class;
+    }
+
+    @Override
+    public Object getObject() {
+        InvocationHandler indicator = (proxy, method, arguments) -> switch (method.getName()) {
+            case "equals" -> proxy == arguments[0];
+            case "hashCode", "toString" -> method.invoke(this);
+            default -> method.isDefault() ? InvocationHandler.invokeDefault(proxy, method, arguments) : health();
+        };
+        return Proxy.newProxyInstance(LOADER, new Class<?>[] {getObjectType()}, indicator);
+    }
+
+    private Object health() throws ReflectiveOperationException {
+        Status worst = Status.UP;
+        Map<String, Object> details = new TreeMap<>();
+        for (InboxGroups.Group group : groups.get()) {
+            StoredMessages.Counts counts = group.stored().counts();
+            Map<String, Object> detail = new TreeMap<>(Map.of("waiting", counts.waiting(), "parked", counts.parked()));
+            Optional<String> problem = problem(group);
+            problem.ifPresent(text -> detail.put("error", text));
+            Status unlessDown = counts.parked() > 0 ? Status.DEGRADED : Status.UP;
+            worst = Collections.max(List.of(worst, problem.isPresent() ? Status.DOWN : unlessDown));
+            details.put(group.name(), detail);
+        }
+        Object builder = type("Health").getMethod("status", String.class).invoke(null, worst.name());
+        builder.getClass().getMethod("withDetails", Map.class).invoke(builder, details);
+        return builder.getClass().getMethod("build").invoke(builder);
+    }
+
+    private static Optional<String> problem(InboxGroups.Group group) {
+        if (group.dispatcher().hasFailed()) {
+            return Optional.of("A listener has stopped because of an error.");
+        }
+        // The counts are refreshed only while a listener runs.
+        return group.stored().isReadable() || !group.dispatcher().isActive()
+                ? Optional.empty()
+                : Optional.of("The inbox cannot be read.");
+    }
+
+    private static Class<?> type(String name) {
+        return ClassUtils.resolveClassName(PACKAGE.orElseThrow() + name, LOADER);
+    }
+}
