@@ -16,7 +16,6 @@ import org.springframework.modulith.events.RoutingTarget;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ConcurrentLruCache;
-import org.springframework.util.StringUtils;
 
 import java.util.List;
 import java.util.Map;
@@ -81,7 +80,8 @@ final class ExternalizedEvents {
     OutboxEvent toEvent(Object event) {
         String subject = "Cannot publish " + event.getClass().getName() + ": its routing key";
         RoutingTarget target = configuration.determineTarget(event);
-        Object key = StringUtils.hasText(target.getKey()) ? evaluate(target.getKey(), event) : null;
+        String template = Objects.toString(target.getKey(), "");
+        Object key = template.isBlank() ? null : evaluate(template, event);
         if (key == null) {
             throw new IllegalArgumentException(subject + " is missing or null, but the outbox orders events by key."
                     + " Add one, as in @Externalized(\"order::#{orderId}\").");

@@ -4,7 +4,7 @@ import org.springframework.kafka.annotation.KafkaHandler;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.stereotype.Component;
 
-/** Completes an order when the warehouse replies. */
+/** Completes an order when the warehouse replies, or fails to reply in time. */
 @Component
 @KafkaListener(topics = "outbox.event.reservation", groupId = "orders", containerFactory = "inboxContainerFactory")
 class OrderSaga {
@@ -23,5 +23,10 @@ class OrderSaga {
     @KafkaHandler
     void on(StockUnavailable reply) {
         orders.cancel(reply.orderId(), "out of stock");
+    }
+
+    @KafkaHandler
+    void on(ReservationTimedOut timeout) {
+        orders.expire(timeout.orderId());
     }
 }

@@ -18,10 +18,12 @@ class OrderService {
 
     private final JdbcClient jdbc;
     private final OutboxPublisher outbox;
+    private final Timeouts timeouts;
 
-    OrderService(JdbcClient jdbc, OutboxPublisher outbox) {
+    OrderService(JdbcClient jdbc, OutboxPublisher outbox, Timeouts timeouts) {
         this.jdbc = jdbc;
         this.outbox = outbox;
+        this.timeouts = timeouts;
     }
 
     /** The order and its event commit together. */
@@ -33,6 +35,7 @@ class OrderService {
                 .single();
         OrderPlaced placed = new OrderPlaced(id, item, quantity);
         outbox.publish(placed);
+        timeouts.start(id);
         LOG.info("Placing order {}", id);
         return placed;
     }
@@ -45,6 +48,7 @@ class OrderService {
                 .update();
         if (updated > 0) {
             outbox.publish(new OrderCancelled(id, reason));
+            timeouts.cancel(id);
         }
         return updated > 0;
     }
@@ -55,6 +59,20 @@ class OrderService {
         jdbc.sql("UPDATE orders.purchase SET status = 'CONFIRMED' WHERE id = ? AND status = 'PLACED'")
                 .param(id)
                 .update();
+        timeouts.cancel(id);
+    }
+
+    /** Cancels an order for which the warehouse has not replied yet. */
+    @Transactional
+    public void expire(long id) {
+        boolean waiting = jdbc.sql("SELECT status = 'PLACED' FROM orders.purchase WHERE id = ? FOR UPDATE")
+                .param(id)
+                .query(Boolean.class)
+                .optional()
+                .orElse(false);
+        if (waiting) {
+            cancel(id, "the warehouse did not reply in time");
+        }
     }
 
     List<Order> latest() {

@@ -6,6 +6,7 @@ import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.transaction.annotation.Transactional;
@@ -86,5 +87,24 @@ class OrdersTest {
         saga.on(new StockReserved(id));
 
         assertThat(orders.latest()).contains(new OrderService.Order(id, "pen", 1, "CANCELLED"));
+    }
+
+    @Test
+    @Transactional
+    void anOrderWithoutAReplyIsCancelledAfterItsTimeout(
+            @Autowired Timeouts timeouts, @Autowired OrderSaga saga, @Autowired JdbcClient jdbc) {
+        long unanswered = orders.place("pen", 1).orderId();
+        long confirmed = orders.place("pen", 1).orderId();
+        saga.on(new StockReserved(confirmed));
+
+        jdbc.sql("UPDATE orders.delayed_event SET due_at = now() WHERE aggregate_id IN (?, ?)")
+                .params(Long.toString(unanswered), Long.toString(confirmed))
+                .update();
+        timeouts.publishDue();
+        events.assertOne("ReservationTimedOut").hasAggregate("reservation", unanswered);
+
+        saga.on(new ReservationTimedOut(unanswered));
+        saga.on(new ReservationTimedOut(confirmed));
+        events.assertOne("OrderCancelled").hasAggregate("purchase", unanswered);
     }
 }

@@ -123,6 +123,7 @@ class OrdersExampleIT {
         await().atMost(Program.PATIENCE).untilAsserted(() -> {
             assertThat(JsonPath.<List<String>>read(send(request(port, "/orders"), 200), "$[*].status"))
                     .containsExactly("CANCELLED", "CONFIRMED", "CONFIRMED", "CANCELLED");
+            assertThat(send(request(port, "/actuator/inbox"), 200)).contains("warehouse");
             assertThat(send(request(port, "/stock"), 200)).contains("{\"item\":\"book\",\"available\":6}");
         });
     }
