@@ -156,8 +156,7 @@ class AuditIT {
             redeploy(shared.stack(), Map.of());
             audited.startMonitor();
             audited.assertNoAlarm();
-            assertThat(audited.incident.query("SELECT max(unverified) FROM outbox_audit_mark"))
-                    .isEqualTo("3");
+            assertThat(audited.run(0, "audit list")).contains("3 unverified of type internal");
 
             audited.stopMonitor();
             audited.withPublication("SET (publish = 'update')", events("order", 2), "SET (publish = 'insert')");
@@ -187,8 +186,7 @@ class AuditIT {
                 audited.startMonitor();
 
                 audited.assertNoAlarm();
-                assertThat(audited.incident.query("SELECT max(unverified) FROM outbox_audit_mark"))
-                        .isEqualTo("3");
+                assertThat(audited.run(0, "audit list")).contains("3 unverified of type internal");
             }
         }
     }

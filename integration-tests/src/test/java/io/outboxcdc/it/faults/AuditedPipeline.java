@@ -48,7 +48,7 @@ final class AuditedPipeline implements AutoCloseable {
         execute(
                 "CREATE FUNCTION note_alarm() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO public.alarms VALUES (NEW::text); RETURN NEW; END'");
         execute(
-                "CREATE TRIGGER note AFTER INSERT OR UPDATE ON outbox_audit_event FOR EACH ROW WHEN (NEW.state <> 'held') EXECUTE FUNCTION note_alarm()");
+                "CREATE TRIGGER note AFTER INSERT OR UPDATE ON outbox_audit_event FOR EACH ROW WHEN (NEW.state NOT IN ('held', 'unverified')) EXECUTE FUNCTION note_alarm()");
         startMonitor();
         awaitAudited();
     }
