@@ -22,6 +22,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,7 @@ record PublishedEvents(LetterSource source) {
                     FROM sent LEFT JOIN history ON event = sent.id AND published LEFT JOIN neighbour USING (id)
                     WHERE NOT replayed OR neighbour.id IS NULL AND sent.id NOT IN (SELECT id FROM sent WHERE NOT replayed) GROUP BY 1, 2
                 ) AS last USING (record_key) LEFT JOIN neighbour AS own USING (from_relid, place)
-                WHERE %s AND (last.origin > plan.origin OR %s AND last.millis > plan.millis OR plan.millis <=
+                WHERE NOT route.uncreated AND %s AND (last.origin > plan.origin OR %s AND last.millis > plan.millis OR plan.millis <=
                     CASE WHEN own.rank IS NULL OR repeated AND own.written IS NULL THEN last.millis ELSE millis_without_row END))""";
 
     /** The record's key in hexadecimal, because it can be binary. */
@@ -94,6 +95,7 @@ record PublishedEvents(LetterSource source) {
         BitSet filter = idsAndKeys();
         long since = Sql.number(source.connection(), "SELECT min(millis) FROM plan") - CLOCK_SKEW.toMillis();
         EventTopics names = source.topics();
+        markUncreated(routes, existing);
         List<String> topics = existing.stream()
                 .filter(topic -> names.contains(topic) && !names.deadLetters().contains(topic))
                 .filter(topic -> names.origin() != EventTopics.Origin.ANY
@@ -130,6 +132,22 @@ record PublishedEvents(LetterSource source) {
                     read -> source.progress().say(read + " published events checked in " + range.partition()));
         }
         source.execute("ANALYZE sent");
+    }
+
+    /** No record overtakes the first event of a topic. Without the connector, the absent topic makes its route accept any other. */
+    private void markUncreated(List<Route> routes, Set<String> existing) throws SQLException {
+        Set<String> types = new HashSet<>();
+        routes.forEach(route -> types.add(route.type()));
+        routes.stream()
+                .filter(route -> !route.facts().isEmpty()
+                        || route.topics().stream()
+                                .anyMatch(topic -> topic.contains("*")
+                                        || existing.contains(topic)
+                                        || !source.topics().contains(topic)))
+                .forEach(route -> types.remove(route.type()));
+        source.execute("ALTER TABLE route ADD uncreated boolean");
+        Sql.execute(source.connection(), "UPDATE route SET uncreated = aggregate_type = ANY (?::text[])", (Object)
+                types.toArray(String[]::new));
     }
 
     String laterRecords() {
