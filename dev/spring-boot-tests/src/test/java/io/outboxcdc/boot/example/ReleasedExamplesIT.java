@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ import java.util.zip.ZipFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The documented installation, into a Maven repository without earlier releases, serves builds that name the former version. */
+/** The documented installation, into a Maven repository without earlier releases, serves the example of every release. */
 @Tag("full")
 class ReleasedExamplesIT {
 
@@ -35,28 +36,51 @@ class ReleasedExamplesIT {
         linkAllExcept("outboxcdc", downloads.resolve("io"), Files.createDirectory(repository.resolve("io")));
         run(checkout, """
                 (cd "$SOURCE" && git ls-files -coz --exclude-standard | tar -c --null -T -) | tar -x
-                mvn install -Dquick -DskipTests -pl outbox-spring-boot-test -am""");
+                mvn install -Dquick -DskipTests -Dclass-archives.skip""");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "smt-outbox-router",
+                "outbox-sql",
+                "outbox-client",
+                "outbox-spring-boot-starter",
+                "outbox-spring-boot-test",
+                "outbox-admin",
+                "outbox-service",
+                "local-stack"
+            })
+    void aLibraryIsInstalledWithSourcesAndJavadoc(String library) {
+        Path folder = repository.resolve("io/outboxcdc/" + library + "/" + VERSION);
+
+        assertThat(folder.resolve(library + "-" + VERSION + "-sources.jar")).isNotEmptyFile();
+        assertThat(folder.resolve(library + "-" + VERSION + "-javadoc.jar")).isNotEmptyFile();
     }
 
     @Test
-    void aLibraryIsInstalledWithSourcesAndJavadoc() {
-        Path folder = repository.resolve("io/outboxcdc/outbox-client/" + VERSION);
-
-        assertThat(folder.resolve("outbox-client-" + VERSION + "-sources.jar")).isNotEmptyFile();
-        assertThat(folder.resolve("outbox-client-" + VERSION + "-javadoc.jar")).isNotEmptyFile();
+    void theCurrentExamplePassesItsTests(@TempDir Path example) throws Exception {
+        assertPasses(example, "cp -R \"$SOURCE\"/examples/spring-boot-orders/{pom.xml,src} .; mvn verify");
     }
 
+    /** The coordinates of 0.2.0 and 0.3.0 are relocated. From 0.4.0 on, a build names the release that it wants. */
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"0.2.0, baea5e3", "0.3.0, ffb5f338", "0.4.0, 270e62cf"})
-    void theExamplePassesItsTestsUnchanged(String release, String commit, @TempDir Path example) throws Exception {
-        String output = run(
-                example, "git -C \"$SOURCE\" archive " + commit + ":examples/spring-boot-orders | tar -x; mvn verify");
+    @CsvSource({"0.2.0, baea5e3, true", "0.3.0, ffb5f338, true", "0.4.0, 270e62cf, false"})
+    void aReleasedExamplePassesItsTestsUnchanged(
+            String release, String commit, boolean relocated, @TempDir Path example) throws Exception {
+        assertPasses(
+                example,
+                "git -C \"$SOURCE\" archive " + commit + ":examples/spring-boot-orders | tar -x; mvn verify"
+                        + (relocated ? "" : " -Doutbox.version=" + VERSION));
+    }
+
+    private static void assertPasses(Path example, String build) throws Exception {
+        String output = run(example, build);
 
         assertThat(output).containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0");
         try (ZipFile application =
                 new ZipFile(example.resolve("target/orders.jar").toFile())) {
             assertThat(application.stream().map(ZipEntry::getName))
-                    .as("the libraries in the example of " + release)
                     .filteredOn(name -> name.startsWith("BOOT-INF/lib/outbox-"))
                     .isNotEmpty()
                     .allMatch(name -> name.endsWith("-" + VERSION + ".jar"));
