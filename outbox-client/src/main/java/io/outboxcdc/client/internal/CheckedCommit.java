@@ -12,7 +12,7 @@ public interface CheckedCommit {
     /** Throws if the transaction must not commit. */
     interface Check {
 
-        /** @param suffix SQL to send after the check, in the same round trip: empty, or {@link #THEN_COMMIT} */
+        /** Runs the check, followed in the same round trip by {@code suffix}, which is empty or {@link #THEN_COMMIT}. */
         void run(Connection connection, String suffix) throws SQLException;
     }
 
