@@ -31,6 +31,8 @@ class DailyCommandsIT extends BillingPipeline {
         pipeline.stack().connect().createStopped("other", ConnectorVariant.json(stock("other")));
         try {
             assertThat(run(1, "status").errors()).contains("billing, other");
+            assertThat(run(1, "holds list").errors()).contains("billing, other");
+            run(0, "maintain");
             assertThat(json(0, "list").findValuesAsText("name")).containsExactly("billing", "other");
             Path file = Files.writeString(folder.resolve("cli.properties"), "connector=billing");
             assertThat(json(0, "resume --config=" + file).findValuesAsText("name"))

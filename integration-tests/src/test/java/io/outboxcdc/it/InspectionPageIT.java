@@ -105,6 +105,12 @@ class InspectionPageIT extends BillingPipeline {
             page.locator("#letters a").click();
             assertThat(page.locator("#event")).containsText("Dead letter (");
             Assertions.assertThat(page.content()).doesNotContain("top-secret");
+
+            outbox.execute(
+                    "INSERT INTO outbox_audit_event (pipeline, event_id, state) VALUES ('billing_outbox', 'gone', 'duplicated')");
+            page.reload();
+            assertThat(page.locator("#findings li")).containsText("duplicated");
+            outbox.execute("DELETE FROM outbox_audit_event WHERE event_id = 'gone'");
         }
     }
 

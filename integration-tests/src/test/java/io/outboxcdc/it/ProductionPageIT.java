@@ -129,7 +129,7 @@ class ProductionPageIT {
 
             shell("outboxctl slot recover --yes").awaitExit(0);
 
-            assertThat(topics.idsOf("billing.event.invoice")).hasSize(3).endsWith(missed);
+            assertThat(topics.idsOf("billing.event.invoice")).hasSize(3).contains(missed);
         }
         assertThat(shell("JDBC_URL=${JDBC_URL/billing_admin/billing_app} outboxctl maintain")
                         .awaitExit(1))

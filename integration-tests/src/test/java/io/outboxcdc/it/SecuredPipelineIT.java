@@ -149,7 +149,8 @@ class SecuredPipelineIT {
         // The connector may describe the topic but not read it, and billing cannot see it.
         assertThatThrownBy(() -> auditUntil(audit, "outbox-connector", "verified = 1"))
                 .isInstanceOf(KafkaException.class);
-        assertThat(outbox.text("SELECT obstacle FROM outbox_audit_state")).contains("outbox.event.");
+        assertThat(outbox.text("SELECT obstacle FROM outbox_audit_state"))
+                .contains("outbox.event.", "--operation Read");
         auditUntil(audit, "outbox-monitor", "verified = 1");
         auditUntil(audit, "billing", "unverified = 1");
 

@@ -63,8 +63,8 @@ public final class PipelineArguments {
         if (!named && !connect.isGiven()) {
             return Optional.empty();
         }
+        String name = connect.connector(connector);
         try {
-            String name = connect.connector(connector);
             return Optional.of(routing(
                     connect.client()
                             .pipelineConfig(name)
@@ -74,8 +74,14 @@ public final class PipelineArguments {
         } catch (ConnectRestException | CommandFailure e) {
             CommandLine line = Objects.requireNonNull(command).commandLine();
             String failure = e.getMessage() + " To continue without Connect, pass --connector-config FILE.";
+            // The shipped configuration has the wrong topics for another pipeline, unless the command names them.
+            boolean other = !name.equals(PipelineChoice.DEFAULT)
+                    && Stream.of("--topics", "--dead-letter-topic").noneMatch(line.getParseResult()::hasMatchedOption);
             // A command that asks for confirmation changes data, and must not guess its table.
-            if (named || connect.isGivenByFlag() || line.getCommandSpec().findOption("--yes") != null) {
+            if (named
+                    || other
+                    || connect.isGivenByFlag()
+                    || line.getCommandSpec().findOption("--yes") != null) {
                 throw new CommandFailure(failure, e);
             }
             // An exported CONNECT_URL must not break a command that is needed most while Connect is down.
@@ -86,7 +92,12 @@ public final class PipelineArguments {
 
     /** The name of the connector in Connect; empty if the configuration is read from a file instead. */
     public Optional<String> connectorName() {
-        return file == null ? Optional.of(connect.connector(connector)) : Optional.empty();
+        try {
+            return file == null ? Optional.of(connect.connector(connector)) : Optional.empty();
+        } catch (CommandFailure several) {
+            // Maintenance must still reach the default outbox, whose writers need partitions.
+            return Optional.of(PipelineChoice.DEFAULT);
+        }
     }
 
     /** Whether the arguments name no other pipeline than the shipped one. */

@@ -185,7 +185,9 @@ class AuditLossIT extends AuditedDatabase {
         assertThat(stage().health()).isEqualTo(Health.NOT_MONITORED);
         assertThat(stage().detail()).contains("permission denied");
 
-        database.run("GRANT SELECT (id, aggregatetype, aggregateid, xmin) ON outbox TO outbox_monitor");
+        String grant = stage().detail().replaceFirst(".*(GRANT [^;]*;).*", "$1");
+        assertThat(grant).startsWith("GRANT SELECT (").doesNotContain("payload");
+        database.run(grant);
         assertThat(missing()).containsExactly("2");
 
         database.run("WITH moved AS (DELETE FROM outbox WHERE id = 2 RETURNING *) INSERT INTO outbox TABLE moved");

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.read.AuditFindingsTable;
 import io.outboxcdc.admin.internal.read.AuditReading;
 import io.outboxcdc.admin.internal.read.HoldTables;
 import io.outboxcdc.admin.kafka.TopicScanner;
@@ -20,11 +21,11 @@ import java.util.Optional;
 /** Reads one page of what is stuck in a pipeline. {@code start} is empty text, or the {@code next} of the previous page. */
 record PipelineLists(InspectedPipeline pipeline) {
     private static final int PAGE = 20;
+    private static final Map<String, String> COMMANDS =
+            Map.of("missing", "outboxctl slot recover", "unverified", "outboxctl audit list");
     private static final int EVENTS_EACH = 5;
-    private static final String FINDINGS = """
-            SELECT event_id, state, found_at FROM %s WHERE pipeline = ?
-                AND (state IN ('missing', 'unverified') OR state = 'duplicated' AND found_at > now() - interval '1 hour')
-            ORDER BY state <> 'missing', found_at, event_id LIMIT ? OFFSET ?""";
+    private static final String FINDINGS =
+            AuditFindingsTable.OPEN + " OR state = 'duplicated' AND found_at > now() - interval '1 hour'";
 
     /** {@code next} is empty on the last page. */
     record Page(List<Map<String, Object>> items, String next) {}
@@ -86,8 +87,10 @@ record PipelineLists(InspectedPipeline pipeline) {
                             ? List.of()
                             : Sql.list(
                                     connection,
-                                    FINDINGS.formatted(Sql.related(home.get(), "audit_event")
-                                            .sql()),
+                                    "SELECT event_id, state, found_at"
+                                            + AuditFindingsTable.of(connection, home.get(), slot)
+                                                    .from(FINDINGS)
+                                            + " ORDER BY state <> 'missing', found_at, event_id LIMIT ? OFFSET ?",
                                     row -> Map.of(
                                             "id",
                                             row.getString(1),
@@ -97,11 +100,8 @@ record PipelineLists(InspectedPipeline pipeline) {
                                             row.getTimestamp(3).toInstant().toString(),
                                             "command",
                                             pipeline.hints()
-                                                    .complete(
-                                                            row.getString(2).equals("missing")
-                                                                    ? "outboxctl slot recover"
-                                                                    : "outboxctl audit list")),
-                                    slot,
+                                                    .complete(COMMANDS.getOrDefault(
+                                                            row.getString(2), "outboxctl doctor"))),
                                     PAGE + 1,
                                     offset(start)));
         }

@@ -73,7 +73,7 @@ public final class Audit {
             } catch (SQLException | RuntimeException e) {
                 if (!connection.isClosed()) {
                     store.abort();
-                    store.setObstacle(describe(e));
+                    store.setObstacle(describe(e) + AuditGrants.missing(connection, scope, e));
                 }
                 throw e;
             }

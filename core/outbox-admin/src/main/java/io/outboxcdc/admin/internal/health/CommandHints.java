@@ -25,6 +25,7 @@ public record CommandHints(Map<String, List<String>> options) {
             Map.entry("deadletters list", OF_LETTERS),
             Map.entry("deadletters redrive", OF_LETTERS),
             Map.entry("holds list", List.of("--connector", "--connector-config", "--slot", "--table")),
+            Map.entry("audit list", List.of("--connector", "--connector-config")),
             Map.entry("stop", List.of("--connector")),
             Map.entry("resume", List.of("--connector")),
             Map.entry("restart", List.of("--connector")),

@@ -1,0 +1,44 @@
+package io.outboxcdc.operations.audit;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
+import io.outboxcdc.admin.internal.kafka.KafkaAcls;
+import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.operations.table.MappedTable;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Names the privilege that a refused round lacks. */
+final class AuditGrants {
+    /** Only the columns that the audit reads, so that the monitor cannot see a payload. */
+    private static final String COLUMNS = """
+            SELECT format(' Ask an administrator to run: GRANT SELECT (%s) ON %s TO %I;', string_agg(quote_ident(attname), ', '), attrelid::regclass, current_user)
+            FROM pg_attribute WHERE attrelid = ?::regclass AND NOT has_column_privilege(attrelid, attnum, 'SELECT') AND attname""";
+
+    private AuditGrants() {}
+
+    /** Sentences with a leading space, or empty text if the failure is no refusal. */
+    static String missing(Connection connection, AuditScope scope, Exception failure) throws SQLException {
+        if (!(failure instanceof SQLException refusal && SqlErrors.lacksPrivilege(refusal))) {
+            return KafkaAcls.missing(Map.of(), failure).map(" "::concat).orElse("");
+        }
+        StringBuilder grants = new StringBuilder();
+        for (MappedTable table : scope.tables()) {
+            List<String> columns = new ArrayList<>(List.of("xmin", "xmax", "cmin"));
+            Stream.of(ColumnRole.ID, ColumnRole.AGGREGATE_TYPE, ColumnRole.KEY)
+                    .forEach(role -> columns.add(table.column(role).name()));
+            table.timeColumn().ifPresent(column -> columns.add(column.name()));
+            Sql.texts(
+                            connection,
+                            COLUMNS + Sql.isAnyOf(columns, "name") + " GROUP BY attrelid",
+                            table.id().sql())
+                    .forEach(grants::append);
+        }
+        return grants.toString();
+    }
+}
