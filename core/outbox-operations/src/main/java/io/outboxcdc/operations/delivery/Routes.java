@@ -139,10 +139,11 @@ public final class Routes {
         if (searched.origin() != EventTopics.Origin.GIVEN) {
             return false;
         }
-        return (tables.connector().isEmpty() && !searched.events().pattern().equals(EventTopics.SHIPPED_EVENTS))
-                || existing.stream()
-                        .noneMatch(
-                                topic -> Destination.matches(destination.topics(), topic) && searched.contains(topic));
+        if (tables.connector().isPresent()) {
+            return destination.topics().stream().noneMatch(searched::contains);
+        }
+        return !searched.events().pattern().equals(EventTopics.SHIPPED_EVENTS)
+                || existing.stream().noneMatch(topic -> Destination.matches(destination.topics(), topic));
     }
 
     private Optional<String> unsearched(String topic) {

@@ -24,6 +24,7 @@ class RoutesTest {
             InsertHeader,                  other,              true,  ,      NOT_SEARCHED,   false
             InsertHeader,                  outbox.event.order, false, other, NOT_SEARCHED,   true
             InsertHeader,                  other,              false, other, ,               true
+            InsertHeader,                  other,              false, outbox.*, ,            false
             Filter,                        other,              false, ,      FILTERED,       false
             io.debezium.transforms.Filter, outbox.event.order, false, ,      MAY_BE_DROPPED, false
             com.example.Own,               other,              false, ,      MAY_BE_DROPPED, true
