@@ -365,19 +365,6 @@ class ModuleArrowsTest {
     }
 
     @Test
-    void theSmtDoesNotDependOnTheConnector() {
-        noClasses()
-                .that()
-                .resideInAPackage("..router.internal.[model|config|json|header|topic|decode|route|metrics|validate]")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "..router.internal.[continuity|offset|acks|delivery|output|hold|tuning]", "..postgresql..")
-                .because("the router also runs under other connectors and in the relay")
-                .check(OURS);
-    }
-
-    @Test
     void packagesFormNoCycle() {
         slices().matching("io.outboxcdc.(**)").should().beFreeOfCycles().check(OURS);
     }

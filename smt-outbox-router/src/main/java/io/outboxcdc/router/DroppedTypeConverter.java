@@ -3,7 +3,7 @@ package io.outboxcdc.router;
 import io.debezium.connector.postgresql.PostgresType;
 import io.debezium.spi.converter.CustomConverter;
 import io.debezium.spi.converter.RelationalColumn;
-import io.outboxcdc.router.internal.decode.Column;
+import io.outboxcdc.router.internal.smt.decode.Column;
 import org.apache.kafka.connect.data.SchemaBuilder;
 
 import java.util.Map;

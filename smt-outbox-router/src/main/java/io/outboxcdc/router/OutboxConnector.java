@@ -2,8 +2,8 @@ package io.outboxcdc.router;
 
 import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnector;
-import io.outboxcdc.router.internal.delivery.GuardOption;
-import io.outboxcdc.router.internal.hold.HoldOptions;
+import io.outboxcdc.router.internal.connector.delivery.GuardOption;
+import io.outboxcdc.router.internal.connector.hold.HoldOptions;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Task;

@@ -12,25 +12,24 @@ import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.spi.Offsets;
 import io.debezium.schema.DatabaseSchema;
 import io.debezium.spi.snapshot.Snapshotter;
-import io.outboxcdc.router.internal.continuity.ContinuityGuard;
-import io.outboxcdc.router.internal.continuity.StartErrors;
-import io.outboxcdc.router.internal.continuity.StreamSettings;
-import io.outboxcdc.router.internal.decode.Envelope;
-import io.outboxcdc.router.internal.decode.SignalTables;
-import io.outboxcdc.router.internal.delivery.DeliveryGuard;
-import io.outboxcdc.router.internal.delivery.DeliveryMode;
-import io.outboxcdc.router.internal.delivery.DisabledSafeguards;
-import io.outboxcdc.router.internal.delivery.GuardOption;
-import io.outboxcdc.router.internal.delivery.StreamErrors;
-import io.outboxcdc.router.internal.hold.HoldOptions;
-import io.outboxcdc.router.internal.hold.TaskGate;
-import io.outboxcdc.router.internal.offset.CommitThrottle;
-import io.outboxcdc.router.internal.offset.CommittedOffset;
-import io.outboxcdc.router.internal.offset.EngineOffsets;
-import io.outboxcdc.router.internal.offset.SlotConfirmer;
-import io.outboxcdc.router.internal.topic.TopicCatalog;
-import io.outboxcdc.router.internal.tuning.IdentityRecord;
-import io.outboxcdc.router.internal.tuning.StreamTuning;
+import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.router.internal.connector.continuity.StartErrors;
+import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
+import io.outboxcdc.router.internal.connector.delivery.DeliveryMode;
+import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.connector.delivery.GuardOption;
+import io.outboxcdc.router.internal.connector.delivery.StreamErrors;
+import io.outboxcdc.router.internal.connector.hold.HoldOptions;
+import io.outboxcdc.router.internal.connector.hold.OutboxTaskLink;
+import io.outboxcdc.router.internal.connector.hold.StockTaskLink;
+import io.outboxcdc.router.internal.connector.offset.CommitThrottle;
+import io.outboxcdc.router.internal.connector.offset.CommittedOffset;
+import io.outboxcdc.router.internal.connector.offset.EngineOffsets;
+import io.outboxcdc.router.internal.connector.offset.SlotConfirmer;
+import io.outboxcdc.router.internal.connector.tuning.IdentityRecord;
+import io.outboxcdc.router.internal.connector.tuning.StreamTuning;
+import io.outboxcdc.router.internal.smt.decode.Envelope;
 import io.outboxcdc.sql.internal.task.Safeguard;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -49,7 +48,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
 
     private final ContinuityGuard continuity = new ContinuityGuard();
     private final DisabledSafeguards disabled = new DisabledSafeguards();
-    private final TaskGate gate = new TaskGate(disabled);
+    private final OutboxTaskLink link = new OutboxTaskLink(disabled);
     private final StreamErrors errors = new StreamErrors(System::nanoTime);
     private final CommitThrottle commits = new CommitThrottle(System::nanoTime);
     private final CommittedOffset committed = new CommittedOffset();
@@ -83,7 +82,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         if (offsetLabels.isEmpty()) {
             installGuard(config.asMap());
         }
-        SignalTables.register(config.asMap());
+        StockTaskLink.registerSignalTables(config.asMap());
         startChecked = false;
         errors.limitWaits(GuardOption.waitLimit(config.asMap()));
         errors.connecting();
@@ -110,14 +109,14 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             return;
         }
         Map<String, Object> labels = DeliveryMode.offsetLabels(this, context);
-        guard = DeliveryGuard.install(this, context, config, gate, disabled);
+        guard = DeliveryGuard.install(this, context, config, link, disabled);
         // Rely on exactly-once only with the delivery guard. Without it, a Kafka transaction can commit before its
         // offset record is sent.
         exactlyOnce = guard.filter(DeliveryGuard::isTransactional).isPresent();
         continuity.deliverTo(guard.flatMap(DeliveryGuard::losses), exactlyOnce);
-        guard.flatMap(DeliveryGuard::outageWait).ifPresent(gate::waitWith);
+        guard.ifPresent(link::deliverThrough);
         if (exactlyOnce) {
-            guard.orElseThrow().beforeCommit(gate.deferUntilCommit());
+            guard.orElseThrow().beforeCommit(link.deferUntilCommit());
         }
         labels.putAll(DeliveryGuard.offsetLabel(guard.isPresent()));
         offsetLabels = labels;
@@ -143,7 +142,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         ContinuityGuard.Start start = continuity.start(
                 settings, postgres, snapshotter, () -> committed.loaded(offsetAtStart()), offsetLabels);
         StreamSettings stream = StreamSettings.of(settings, postgres);
-        gate.start(stream, settings.asMap(), start, exactlyOnce);
+        link.start(stream, settings.asMap(), start, exactlyOnce);
         if (continuity.lacksReceipt() && engine.isEmpty()) {
             disabled.add(Safeguard.KAFKA_RECEIPT, "the task cannot record Kafka's acknowledgements in the database");
         } else {
@@ -173,7 +172,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             super.doStop();
         } finally {
             tuning.ifPresent(StreamTuning::stop);
-            gate.stop();
+            link.stop();
             continuity.stop();
         }
     }
@@ -184,8 +183,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             throw DebeziumSupport.unsupported("started to read without calling the continuity check");
         }
         guard.ifPresent(DeliveryGuard::beforePoll);
-        TopicCatalog.current().refreshAhead();
-        return gate.poll(this::readBatch);
+        return link.poll(this::readBatch);
     }
 
     private List<SourceRecord> readBatch() throws InterruptedException {
@@ -215,7 +213,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     @Override
     public void commit() throws InterruptedException {
         if (exactlyOnce) {
-            committed.transactionCommitted().ifPresent(gate::committed);
+            committed.transactionCommitted().ifPresent(link::committed);
         }
         engine.ifPresent(offsets -> offsets.flushed(sourcePartition));
         if (commits.shouldForward()) {
@@ -235,7 +233,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             return committed.latest();
         }
         Map<String, ?> stored = engine.isPresent() ? engine.get().durable() : storedOffset();
-        gate.committed(stored);
+        link.committed(stored);
         return stored;
     }
 

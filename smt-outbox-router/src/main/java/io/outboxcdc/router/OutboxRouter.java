@@ -3,44 +3,36 @@ package io.outboxcdc.router;
 import io.debezium.config.Field;
 import io.debezium.transforms.outbox.EventRouter;
 import io.outboxcdc.router.internal.StopTaskError;
-import io.outboxcdc.router.internal.config.Choice;
-import io.outboxcdc.router.internal.config.RouterOption;
-import io.outboxcdc.router.internal.config.Settings;
-import io.outboxcdc.router.internal.decode.Change;
-import io.outboxcdc.router.internal.decode.ChangeReader;
-import io.outboxcdc.router.internal.decode.DropRule;
-import io.outboxcdc.router.internal.decode.OutboxEvent;
-import io.outboxcdc.router.internal.header.EventHeader;
-import io.outboxcdc.router.internal.hold.EventGate;
+import io.outboxcdc.router.internal.connector.hold.StockTaskLink;
+import io.outboxcdc.router.internal.link.RejectedException;
+import io.outboxcdc.router.internal.link.TaskLink;
+import io.outboxcdc.router.internal.link.TaskThread;
 import io.outboxcdc.router.internal.metrics.FallbackMetrics;
 import io.outboxcdc.router.internal.metrics.LocalCounts;
 import io.outboxcdc.router.internal.metrics.RouterMetric;
-import io.outboxcdc.router.internal.output.Output;
-import io.outboxcdc.router.internal.output.RejectedException;
-import io.outboxcdc.router.internal.route.BrokerMessages;
-import io.outboxcdc.router.internal.route.DeadLetterRecord;
-import io.outboxcdc.router.internal.route.EventRules;
-import io.outboxcdc.router.internal.route.Verdict;
-import io.outboxcdc.router.internal.topic.TopicCatalog;
-import io.outboxcdc.router.internal.validate.SettingsReader;
+import io.outboxcdc.router.internal.smt.config.Choice;
+import io.outboxcdc.router.internal.smt.config.RouterOption;
+import io.outboxcdc.router.internal.smt.config.Settings;
+import io.outboxcdc.router.internal.smt.decode.Change;
+import io.outboxcdc.router.internal.smt.decode.DropRule;
+import io.outboxcdc.router.internal.smt.route.DeadLetterRecord;
+import io.outboxcdc.router.internal.smt.route.Router;
+import io.outboxcdc.router.internal.smt.route.Verdict;
+import io.outboxcdc.router.internal.smt.validate.SettingsReader;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.metrics.Monitorable;
 import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.errors.DataException;
-import org.apache.kafka.connect.header.ConnectHeaders;
-import org.apache.kafka.connect.header.Header;
-import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Clock;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 
 /**
  * Routes each row inserted into a PostgreSQL outbox table to the topic of its aggregate type, keyed by the aggregate
@@ -61,10 +53,11 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
 
     private final Clock clock;
     private final LocalCounts counts;
-    private volatile @Nullable Plan plan;
+    private @Nullable Settings configured;
+    private volatile @Nullable Binding binding;
 
-    /** The state that {@link #configure(Map)} derives from the options. */
-    private record Plan(Settings settings, ChangeReader reader, EventRules rules) {}
+    /** A configured router in its task. */
+    private record Binding(Settings settings, Router router, TaskLink task) {}
 
     /** Called by Kafka Connect. */
     public OutboxRouter() {
@@ -83,9 +76,9 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
 
     /** @throws ConfigException if any option is unknown or invalid; the message lists every problem */
     @Override
-    public void configure(Map<String, ?> options) {
-        Settings settings = SettingsReader.read(options);
-        plan = new Plan(settings, new ChangeReader(settings, EventGate.CATALOG), new EventRules(settings, clock));
+    public synchronized void configure(Map<String, ?> options) {
+        configured = SettingsReader.read(options);
+        binding = null;
         FallbackMetrics.register(counts);
     }
 
@@ -103,134 +96,72 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
      */
     @Override
     public @Nullable R apply(R record) {
-        Plan current = plan;
-        if (current == null) {
-            throw new IllegalStateException("OutboxRouter has not been configured; call configure before apply.");
-        }
-        EventGate gate = EventGate.current();
+        Binding known = binding;
+        Binding bound = known == null ? bind() : known;
         try {
-            return apply(record, gate, current);
+            return route(record, bound);
         } catch (RequestedFailure e) {
             throw e.failure;
         } catch (RuntimeException e) {
-            if (gate.maySkip(record)) {
+            if (bound.task.maySkip(record)) {
                 StopTaskError.throwIfCalledByConnect(e);
             }
             throw e;
         }
     }
 
-    private @Nullable R apply(R record, EventGate gate, Plan current) {
-        if (current.settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD) {
-            if (!gate.admits(record)) {
-                return null;
-            }
-            Verdict.DeadLetter earlier = gate.earlierVerdict(record).orElse(null);
-            if (earlier != null) {
-                return deadLetter(record, earlier, current.settings);
-            }
-            OutboxEvent released = gate.released(record).orElse(null);
-            if (released != null) {
-                return route(record, released, current);
-            }
+    /** Finds the task at the first record, because Connect configures transforms before it starts their task. */
+    private synchronized Binding bind() {
+        if (configured == null) {
+            throw new IllegalStateException("OutboxRouter has not been configured; call configure before apply.");
         }
-        Change change = current.reader.read(record);
-        if (change instanceof OutboxEvent event) {
-            return route(record, event, current);
+        if (binding == null) {
+            TaskLink task = TaskThread.link().orElseGet(StockTaskLink::new);
+            binding = new Binding(configured, new Router(configured, clock, task, task.topics()), task);
         }
-        if (change instanceof Change.Refused refused) {
-            return deadLetter(record, new Verdict.DeadLetter(refused), current.settings);
-        }
-        if (change instanceof Change.OfOutbox ofOutbox) {
-            drop(ofOutbox, current.settings);
-            return null;
-        }
-        return record;
+        return binding;
     }
 
-    /** Even a bug in the router produces a dead letter, so that one row cannot block later ones. */
-    private @Nullable R route(R record, OutboxEvent event, Plan current) {
-        Verdict verdict;
-        R routed = record;
+    private @Nullable R route(R record, Binding bound) {
+        Verdict verdict = bound.settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD
+                ? bound.task.decideWithHolds(record, bound.router)
+                : bound.router.decide(record);
+        if (verdict instanceof Verdict.Publish event) {
+            return publish(record, event, bound);
+        }
+        if (verdict instanceof Verdict.DeadLetter letter) {
+            return deadLetter(record, letter, bound);
+        }
+        if (verdict instanceof Verdict.Drop dropped) {
+            drop(dropped.change(), bound.settings);
+        }
+        return verdict instanceof Verdict.PassThrough ? record : null;
+    }
+
+    private @Nullable R publish(R record, Verdict.Publish verdict, Binding bound) {
         try {
-            verdict = new BrokerMessages(current.settings.broker()).adapt(event, current.rules.evaluate(event));
-            if (verdict instanceof Verdict.Publish publish) {
-                routed = eventRecord(record, publish);
-            }
-        } catch (RuntimeException | StackOverflowError e) {
-            verdict = new Verdict.DeadLetter(Change.Refused.unexpected(event, e));
-        }
-        if (verdict instanceof Verdict.Publish publish) {
-            try {
-                R published = Output.current()
-                        .event(routed, current.settings.expansion().isPresent());
-                count(publish);
-                if (published != null) {
-                    // First, because the wait commits the open transaction, which lacks this event.
-                    TopicCatalog.current().awaitCreatable(published.topic());
-                    EventGate.current().recordEvent(event);
-                }
-                return published;
-            } catch (RejectedException e) {
-                verdict = new Verdict.DeadLetter(new Change.Refused(event, e.reason, e.why));
-            }
-        }
-        return deadLetter(record, (Verdict.DeadLetter) verdict, current.settings);
-    }
-
-    private R eventRecord(R record, Verdict.Publish event) {
-        return record.newRecord(
-                event.topic(),
-                event.partition(),
-                event.keySchema(),
-                event.key(),
-                event.valueSchema(),
-                event.value(),
-                event.timestamp(),
-                joined(record.headers(), event.headers()));
-    }
-
-    private void count(Verdict.Publish event) {
-        counts.published();
-        if (event.droppedHeaders() > 0) {
-            counts.headerCollisions(event.droppedHeaders());
-        }
-        if (event.invalidTrace()) {
-            counts.invalidTrace();
-        }
-        if (event.replacedTime()) {
-            counts.replacedTime();
+            R event = bound.task.publish(
+                    verdict.replace(record), verdict, bound.settings.expansion().isPresent());
+            counts.published(verdict);
+            return event;
+        } catch (RejectedException e) {
+            return deadLetter(
+                    record, new Verdict.DeadLetter(verdict.event(), e.reason, Optional.empty(), e.why), bound);
         }
     }
 
-    private @Nullable R deadLetter(R record, Verdict.DeadLetter letter, Settings settings) {
-        if (settings.onInvalidEvent() == Choice.OnInvalidEvent.FAIL) {
+    private @Nullable R deadLetter(R record, Verdict.DeadLetter verdict, Binding bound) {
+        if (bound.settings.onInvalidEvent() == Choice.OnInvalidEvent.FAIL) {
             throw new RequestedFailure(new DataException(
-                    DeadLetterRecord.message(letter) + " To send such rows to a dead-letter topic instead," + " set "
+                    DeadLetterRecord.message(verdict) + " To send such rows to a dead-letter topic instead, set "
                             + RouterOption.ON_INVALID.key + " to " + Choice.OnInvalidEvent.DEAD_LETTER.text() + "."));
         }
-        DeadLetterRecord dead = DeadLetterRecord.of(letter, settings, clock.millis());
-        if (letter.event().isMessage() && !dead.complete()) {
-            throw new DataException(DeadLetterRecord.message(letter)
-                    + " This logical message is too large for a dead letter and is not stored in a table. Raise "
-                    + RouterOption.MAX_BYTES.key + " and the producer, topic and broker limits.");
-        }
-        if (!EventGate.current().recordLetter(record, letter, dead.complete())) {
+        DeadLetterRecord letter = bound.router.deadLetter(verdict);
+        if (!bound.task.admitDeadLetter(record, verdict, letter.complete())) {
             return null;
         }
-        counts.deadLetter(letter.reason());
-        R routed = record.newRecord(
-                settings.deadLetterTopic(),
-                null,
-                dead.keySchema(),
-                dead.key(),
-                EventHeader.TEXT,
-                dead.value(),
-                dead.timestamp(),
-                dead.headers());
-        R published = Output.current().letter(routed);
-        TopicCatalog.current().awaitCreatable(published.topic());
-        return published;
+        counts.deadLetter(verdict.reason());
+        return bound.task.publishDeadLetter(letter.replace(record));
     }
 
     private void drop(Change.OfOutbox change, Settings settings) {
@@ -247,26 +178,6 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
                         + " was updated, but only inserts are published. Insert a new row instead, or set "
                         + RouterOption.ON_UPDATE.key + " to " + Choice.OnUpdate.WARN.text() + "."));
         }
-    }
-
-    /**
-     * Merges the headers, with {@code own} replacing incoming ones of the same name. It takes one pass, because
-     * {@link Headers#remove} walks the whole list for each name.
-     */
-    private static Headers joined(Headers incoming, Headers own) {
-        if (incoming.isEmpty()) {
-            return own;
-        }
-        Set<String> names = new HashSet<>();
-        own.forEach(header -> names.add(header.key()));
-        Headers headers = new ConnectHeaders();
-        for (Header header : incoming) {
-            if (!names.contains(header.key())) {
-                headers.add(header);
-            }
-        }
-        own.forEach(headers::add);
-        return headers;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.outboxcdc.router;
 
 import io.debezium.config.Configuration;
-import io.outboxcdc.router.internal.tuning.SharedSourceSchema;
+import io.outboxcdc.router.internal.connector.tuning.SharedSourceSchema;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,6 @@
 package io.outboxcdc.router;
 
-import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.SourceRecord;

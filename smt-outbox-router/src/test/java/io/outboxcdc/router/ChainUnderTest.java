@@ -1,11 +1,17 @@
 package io.outboxcdc.router;
 
-import io.outboxcdc.router.internal.output.Converters;
-import io.outboxcdc.router.internal.output.GuardedChain;
-import io.outboxcdc.router.internal.output.OutageWait;
-import io.outboxcdc.router.internal.output.OutputLimits;
-import io.outboxcdc.router.internal.output.RejectionHistory;
-import io.outboxcdc.router.internal.output.Stage;
+import io.outboxcdc.router.internal.connector.output.Converters;
+import io.outboxcdc.router.internal.connector.output.GuardedChain;
+import io.outboxcdc.router.internal.connector.output.OutageWait;
+import io.outboxcdc.router.internal.connector.output.OutputLimits;
+import io.outboxcdc.router.internal.connector.output.RejectionHistory;
+import io.outboxcdc.router.internal.connector.output.Stage;
+import io.outboxcdc.router.internal.link.RejectedException;
+import io.outboxcdc.router.internal.link.TaskLink;
+import io.outboxcdc.router.internal.link.TaskThread;
+import io.outboxcdc.router.internal.smt.route.Verdict;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.storage.HeaderConverter;
@@ -24,24 +30,30 @@ import static io.outboxcdc.router.OutboxRow.aRow;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Builds the router with real transforms and converters after it. A plugin is its class name followed by {@code key=value} options. */
-final class ChainUnderTest {
+final class ChainUnderTest implements TaskLink {
 
     static final String PLAIN = "io.outboxcdc.router.OutboxConverter";
     static final String PAYLOAD = "{\"n\": \"confidential ü\"}";
     static final int MAX_REJECTIONS = 3;
 
     final RouterUnderTest router;
+
+    /** The same router without a chain. */
+    final RouterUnderTest alone;
+
     Converter key = converter(PLAIN, true);
     Converter value = converter(PLAIN, false);
     HeaderConverter header = new StringConverter();
-    OutputLimits limits = new OutputLimits(1_048_576, MAX_REJECTIONS);
+    OutputLimits limits = new OutputLimits(1_048_576, MAX_REJECTIONS, TopicCatalog.UNKNOWN);
     OutageWait outage = delay -> false;
     RejectionHistory history = new RejectionHistory() {};
     private final List<Stage> stages = new ArrayList<>();
+    private @Nullable GuardedChain chain;
 
     ChainUnderTest(String... routerOptions) {
         router = RouterUnderTest.asShipped(routerOptions);
-        then(new Stage("transforms.outbox", true, router.router::apply, router.router));
+        alone = RouterUnderTest.asShipped(routerOptions);
+        then(new Stage("transforms.outbox", true, this::route, router.router));
     }
 
     static ChainUnderTest expanding() {
@@ -64,7 +76,30 @@ final class ChainUnderTest {
     }
 
     GuardedChain build() {
-        return new GuardedChain(stages, new Converters(key, value, header), limits, outage, history);
+        chain = new GuardedChain(stages, new Converters(key, value, header), limits, outage, history);
+        return chain;
+    }
+
+    private @Nullable SourceRecord route(SourceRecord change) {
+        TaskThread.bind(this);
+        try {
+            return router.router.apply(change);
+        } finally {
+            TaskThread.unbind();
+        }
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public <R extends ConnectRecord<R>> @Nullable R publish(R event, Verdict.Publish verdict, boolean expanded)
+            throws RejectedException {
+        return (R) Objects.requireNonNull(chain).finishEvent((SourceRecord) event, expanded);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public <R extends ConnectRecord<R>> R publishDeadLetter(R letter) {
+        return (R) Objects.requireNonNull(chain).finishLetter((SourceRecord) letter);
     }
 
     @SuppressWarnings("unchecked")

@@ -168,7 +168,7 @@ class ConverterMatrixTest {
                 "json.JsonConverter", apicurio("AvroConverter", REGISTRY), apicurio("ExtJsonConverter", REGISTRY))) {
             ChainUnderTest chain = expanding().value(plugin);
             for (String payload : List.of(PAYLOAD, "not JSON")) {
-                SourceRecord routed = chain.router.route(aRow().with("payload", payload));
+                SourceRecord routed = chain.alone.route(aRow().with("payload", payload));
                 RecordHeaders added = new RecordHeaders();
                 byte[] expected =
                         chain.value.fromConnectData(routed.topic(), added, routed.valueSchema(), routed.value());
@@ -183,7 +183,7 @@ class ConverterMatrixTest {
     }
 
     private static void assertWhole(ChainUnderTest chain, SourceRecord row, String topic) throws IOException {
-        SourceRecord expected = Objects.requireNonNull(chain.router.router.apply(row));
+        SourceRecord expected = Objects.requireNonNull(chain.alone.router.apply(row));
 
         SourceRecord letter = Objects.requireNonNull(chain.build().apply(row));
 

@@ -1,8 +1,8 @@
 package io.outboxcdc.router;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
-import io.outboxcdc.router.internal.model.RecordSize;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.model.RecordSize;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.outboxcdc.router;
 
-import io.outboxcdc.router.internal.decode.Column;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.decode.Column;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.source.SourceRecord;

@@ -1,8 +1,8 @@
 package io.outboxcdc.router;
 
 import io.debezium.data.Json;
-import io.outboxcdc.router.internal.decode.PayloadEnvelope;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.decode.PayloadEnvelope;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;

@@ -1,12 +1,13 @@
 package io.outboxcdc.router;
 
-import io.outboxcdc.router.internal.config.Settings;
-import io.outboxcdc.router.internal.decode.ChangeReader;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
-import io.outboxcdc.router.internal.route.DeadLetterRecord;
-import io.outboxcdc.router.internal.route.EventRules;
-import io.outboxcdc.router.internal.route.Verdict;
-import io.outboxcdc.router.internal.validate.SettingsReader;
+import io.outboxcdc.router.internal.smt.config.Settings;
+import io.outboxcdc.router.internal.smt.decode.ChangeReader;
+import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.route.Router;
+import io.outboxcdc.router.internal.smt.route.Verdict;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.router.internal.smt.validate.SettingsReader;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -45,16 +46,18 @@ class HeldRowTest {
         assertThat(release(option, column)).isInstanceOfSatisfying(Verdict.DeadLetter.class, letter -> {
             assertThat(letter.reason()).isEqualTo(DeadLetterReason.COLUMN_UNDECODABLE);
             assertThat(letter.column()).contains(column);
-            assertThat(DeadLetterRecord.of(letter, SettingsReader.read(Map.of()), 0)
-                            .value())
+            assertThat(router(SettingsReader.read(Map.of())).deadLetter(letter).value())
                     .contains(OutboxRow.ID, "payload");
         });
     }
 
+    private static Router router(Settings settings) {
+        return new Router(settings, Clock.systemUTC(), SourceCatalog.UNKNOWN, TopicCatalog.UNKNOWN);
+    }
+
     private static Verdict release(String option, String value) {
         Settings settings = SettingsReader.read(Map.of(option, value));
-        return new EventRules(settings, Clock.systemUTC())
-                .evaluate(new ChangeReader(settings, (record, table) -> Optional.empty())
-                        .readHeld(aRow().record(), Optional.empty()));
+        return router(settings)
+                .decide(new ChangeReader(settings, SourceCatalog.UNKNOWN).readHeld(aRow().record(), Optional.empty()));
     }
 }

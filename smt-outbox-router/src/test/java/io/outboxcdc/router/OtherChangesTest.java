@@ -1,8 +1,8 @@
 package io.outboxcdc.router;
 
-import io.outboxcdc.router.internal.decode.DropRule;
-import io.outboxcdc.router.internal.decode.SignalTables;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.connector.hold.StockTaskLink;
+import io.outboxcdc.router.internal.smt.decode.DropRule;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
@@ -212,7 +212,7 @@ class OtherChangesTest {
 
     @Test
     void onlyASignalTableThatIsNoOutboxPassesThrough() {
-        SignalTables.register(
+        StockTaskLink.registerSignalTables(
                 Map.of("topic.prefix", "pg", "signal.data.collection", "public.commands, public.misnamed"));
         RouterUnderTest everyTable = RouterUnderTest.with();
         SourceRecord signal = aRow().table("commands").without("payload").record();

@@ -1,7 +1,7 @@
 package io.outboxcdc.router;
 
-import io.outboxcdc.router.internal.model.DeadLetterReason;
-import io.outboxcdc.router.internal.model.HeaderNames;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.source.SourceRecord;

@@ -2,7 +2,7 @@ package io.outboxcdc.router;
 
 import io.debezium.data.Json;
 import io.debezium.data.Uuid;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.source.SourceRecord;

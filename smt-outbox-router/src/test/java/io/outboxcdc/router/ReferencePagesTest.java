@@ -1,9 +1,9 @@
 package io.outboxcdc.router;
 
-import io.outboxcdc.router.internal.config.RouterOption;
 import io.outboxcdc.router.internal.metrics.LocalCounts;
 import io.outboxcdc.router.internal.metrics.RouterMetric;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.config.RouterOption;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.outboxcdc.router;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.outboxcdc.router.internal.output.Stage;
+import io.outboxcdc.router.internal.connector.output.Stage;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

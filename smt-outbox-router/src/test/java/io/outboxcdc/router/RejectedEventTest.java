@@ -1,9 +1,10 @@
 package io.outboxcdc.router;
 
-import io.outboxcdc.router.internal.output.GuardedChain;
-import io.outboxcdc.router.internal.output.OutputLimits;
-import io.outboxcdc.router.internal.output.RejectionHistory;
-import io.outboxcdc.router.internal.output.Stage;
+import io.outboxcdc.router.internal.connector.output.GuardedChain;
+import io.outboxcdc.router.internal.connector.output.OutputLimits;
+import io.outboxcdc.router.internal.connector.output.RejectionHistory;
+import io.outboxcdc.router.internal.connector.output.Stage;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -229,7 +230,7 @@ class RejectedEventTest {
     @Test
     void theLimitCanBeDisabled() {
         ChainUnderTest chain = new ChainUnderTest().then("Flatten$Value");
-        chain.limits = new OutputLimits(1_048_576, 0);
+        chain.limits = new OutputLimits(1_048_576, 0, TopicCatalog.UNKNOWN);
 
         reject(chain.build(), 2 * MAX_REJECTIONS);
     }

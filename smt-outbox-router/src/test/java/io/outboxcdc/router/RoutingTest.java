@@ -1,8 +1,9 @@
 package io.outboxcdc.router;
 
-import io.outboxcdc.router.internal.model.DeadLetterReason;
-import io.outboxcdc.router.internal.model.HeaderNames;
-import io.outboxcdc.router.internal.topic.Topics;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.model.HeaderNames;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.router.internal.smt.topic.Topics;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -130,7 +131,8 @@ class RoutingTest {
 
     @Test
     void routesAreRememberedWithinABound() {
-        Topics topics = new Topics(Pattern.compile("(.*)"), "$1", Set.of(), "dead", Integer.MAX_VALUE);
+        Topics topics =
+                new Topics(Pattern.compile("(.*)"), "$1", Set.of(), "dead", Integer.MAX_VALUE, TopicCatalog.UNKNOWN);
 
         for (int i = 0; i < 10_000; i++) {
             topics.of("type" + i);

@@ -1,8 +1,8 @@
 package io.outboxcdc.router;
 
 import io.debezium.transforms.tracing.ActivateTracingSpan;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
-import io.outboxcdc.router.internal.model.HeaderNames;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.header.Header;

@@ -1,9 +1,11 @@
 package io.outboxcdc.router;
 
 import io.debezium.time.Timestamp;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
-import io.outboxcdc.router.internal.topic.TopicCatalog;
-import io.outboxcdc.router.internal.topic.TopicLimits;
+import io.outboxcdc.router.internal.link.TaskLink;
+import io.outboxcdc.router.internal.link.TaskThread;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.router.internal.smt.topic.TopicLimits;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +32,7 @@ class TopicCatalogRoutingTest {
 
     @BeforeEach
     void bind() {
-        TopicCatalog.bind(new TopicCatalog() {
+        TopicCatalog catalog = new TopicCatalog() {
             @Override
             public Set<String> names() {
                 return Set.copyOf(topics.keySet());
@@ -45,12 +47,18 @@ class TopicCatalogRoutingTest {
             public TopicLimits freshLimits(String topic) {
                 return justChanged.getOrDefault(topic, limits(topic));
             }
+        };
+        TaskThread.bind(new TaskLink() {
+            @Override
+            public TopicCatalog topics() {
+                return catalog;
+            }
         });
     }
 
     @AfterEach
     void unbind() {
-        TopicCatalog.unbind();
+        TaskThread.unbind();
     }
 
     @Test
@@ -81,7 +89,7 @@ class TopicCatalogRoutingTest {
 
     @Test
     void withoutACatalogTheCapCountsTopicsThatReceivedAnEvent() {
-        TopicCatalog.unbind();
+        TaskThread.unbind();
         RouterUnderTest router = RouterUnderTest.asShipped("route.topic.max.count", "1");
 
         router.refuse(ofType("a").with("payload", null), DeadLetterReason.PAYLOAD_MISSING);

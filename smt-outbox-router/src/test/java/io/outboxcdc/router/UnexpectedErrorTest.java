@@ -1,7 +1,7 @@
 package io.outboxcdc.router;
 
 import io.outboxcdc.router.internal.metrics.LocalCounts;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;

@@ -13,7 +13,7 @@ import io.outboxcdc.relay.database.ShardRows;
 import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.relay.hold.HoldChecks;
 import io.outboxcdc.relay.hold.Holds;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
@@ -27,8 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-import static io.outboxcdc.router.internal.model.DeadLetterReason.PAYLOAD_MISSING;
-import static io.outboxcdc.router.internal.model.DeadLetterReason.TYPE_NOT_ALLOWED;
+import static io.outboxcdc.router.internal.smt.model.DeadLetterReason.PAYLOAD_MISSING;
+import static io.outboxcdc.router.internal.smt.model.DeadLetterReason.TYPE_NOT_ALLOWED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

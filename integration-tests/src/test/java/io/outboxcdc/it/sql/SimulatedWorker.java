@@ -3,10 +3,10 @@ package io.outboxcdc.it.sql;
 import io.debezium.config.Configuration;
 import io.debezium.jdbc.JdbcConfiguration;
 import io.outboxcdc.router.OutboxRouter;
-import io.outboxcdc.router.internal.continuity.ContinuityGuard;
-import io.outboxcdc.router.internal.continuity.StreamSettings;
-import io.outboxcdc.router.internal.delivery.DisabledSafeguards;
-import io.outboxcdc.router.internal.hold.TaskGate;
+import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.connector.hold.OutboxTaskLink;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
@@ -61,7 +61,7 @@ final class SimulatedWorker implements AutoCloseable {
     private final OutboxRouter<SourceRecord> router = new OutboxRouter<>();
     private final List<SourceRecord> inFlight = new ArrayList<>();
     final DisabledSafeguards disabled = new DisabledSafeguards();
-    private TaskGate gate = new TaskGate(disabled);
+    private OutboxTaskLink gate = new OutboxTaskLink(disabled);
     private Map<String, ?> stored = Map.of();
     private Map<String, ?> acknowledged = Map.of();
     private Runnable beforeCommit = () -> {};
@@ -86,7 +86,7 @@ final class SimulatedWorker implements AutoCloseable {
     /** Loses what Kafka has not acknowledged, and starts a new task. */
     void restart() {
         gate.stop();
-        gate = new TaskGate(disabled);
+        gate = new OutboxTaskLink(disabled);
         if (exactlyOnce) {
             beforeCommit = gate.deferUntilCommit();
         }

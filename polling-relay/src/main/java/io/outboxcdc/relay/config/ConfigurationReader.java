@@ -2,9 +2,9 @@ package io.outboxcdc.relay.config;
 
 import io.outboxcdc.relay.database.Database;
 import io.outboxcdc.relay.publish.ClientSettings;
-import io.outboxcdc.router.internal.config.Choice;
-import io.outboxcdc.router.internal.config.Settings;
-import io.outboxcdc.router.internal.validate.SettingsReader;
+import io.outboxcdc.router.internal.smt.config.Choice;
+import io.outboxcdc.router.internal.smt.config.Settings;
+import io.outboxcdc.router.internal.smt.validate.SettingsReader;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.DatabaseOptions;

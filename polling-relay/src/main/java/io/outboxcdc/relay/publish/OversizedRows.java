@@ -2,10 +2,10 @@ package io.outboxcdc.relay.publish;
 
 import io.outboxcdc.relay.change.OutboxColumn;
 import io.outboxcdc.relay.core.EventRow;
-import io.outboxcdc.router.internal.json.JsonText;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
-import io.outboxcdc.router.internal.model.HeaderNames;
-import io.outboxcdc.router.internal.route.DeadLetterRecord;
+import io.outboxcdc.router.internal.smt.json.JsonText;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.model.HeaderNames;
+import io.outboxcdc.router.internal.smt.route.DeadLetterRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;

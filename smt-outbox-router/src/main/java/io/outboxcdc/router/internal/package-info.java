@@ -1,15 +1,12 @@
 /**
- * The implementation of the plugin. Internal: may change in any release.
+ * The implementation of the plugin, which the public classes only adapt. Internal: may change in any release.
  *
  * <ul>
- *   <li><b>The SMT</b> is {@code model}; {@code config}; {@code json}, {@code header} and {@code topic}; {@code decode}; {@code route}
- *       and {@code metrics}; {@code validate}. Each layer depends only on earlier ones, and none on the connector.
- *   <li><b>The connector</b> is {@code continuity}, {@code offset} and {@code acks}, which decide where to read; {@code delivery} and
- *       {@code output}, which guard the way to Kafka; {@code hold}; and {@code tuning}.
+ *   <li>{@code smt} decides what becomes of a record, and {@code metrics} counts the results.
+ *   <li>{@code connector} extends Debezium's PostgreSQL task. It meets the SMT only in {@code link}.
+ *   <li>{@code binlog} guards Debezium's MySQL and MariaDB tasks.
+ *   <li>{@code upstream} lists the private members of Connect and Debezium that {@code connector} and {@code binlog} use.
  * </ul>
- *
- * <p>Connect gives a transform no access to its task, but runs both on one thread. The task therefore binds three objects to that
- * thread for the router: {@code EventGate}, {@code Output} and {@code TopicCatalog}. Each has a default for other connector classes.
  */
 @NullMarked
 package io.outboxcdc.router.internal;

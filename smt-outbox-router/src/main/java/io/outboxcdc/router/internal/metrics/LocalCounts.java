@@ -1,7 +1,8 @@
 package io.outboxcdc.router.internal.metrics;
 
-import io.outboxcdc.router.internal.decode.DropRule;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.decode.DropRule;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.route.Verdict;
 
 import java.util.EnumMap;
 import java.util.Map;
@@ -18,8 +19,17 @@ public final class LocalCounts {
     public final LongAdder invalidTraces = new LongAdder();
     public final LongAdder replacedTimes = new LongAdder();
 
-    public void published() {
+    public void published(Verdict.Publish event) {
         published.increment();
+        if (event.droppedHeaders() > 0) {
+            headerCollisions.add(event.droppedHeaders());
+        }
+        if (event.invalidTrace()) {
+            invalidTraces.increment();
+        }
+        if (event.replacedTime()) {
+            replacedTimes.increment();
+        }
     }
 
     public void deadLetter(DeadLetterReason reason) {
@@ -28,21 +38,6 @@ public final class LocalCounts {
 
     public void dropped(DropRule rule) {
         adder(dropped, rule).increment();
-    }
-
-    /** Counts the headers of one row that were omitted because their names are empty, reserved or already set. */
-    public void headerCollisions(int headers) {
-        headerCollisions.add(headers);
-    }
-
-    /** Counts a trace that was dropped because it violates W3C Trace Context. */
-    public void invalidTrace() {
-        invalidTraces.increment();
-    }
-
-    /** Counts a row whose timestamp was replaced because Kafka would reject it. */
-    public void replacedTime() {
-        replacedTimes.increment();
     }
 
     public long countOf(DeadLetterReason reason) {

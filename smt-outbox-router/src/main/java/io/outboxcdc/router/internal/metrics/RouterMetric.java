@@ -1,7 +1,7 @@
 package io.outboxcdc.router.internal.metrics;
 
-import io.outboxcdc.router.internal.decode.DropRule;
-import io.outboxcdc.router.internal.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.decode.DropRule;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.Gauge;
 import org.apache.kafka.common.metrics.PluginMetrics;

@@ -1,5 +1,0 @@
-/** SMT: the router's options and their parsed values. Internal: may change in any release. */
-@NullMarked
-package io.outboxcdc.router.internal.config;
-
-import org.jspecify.annotations.NullMarked;

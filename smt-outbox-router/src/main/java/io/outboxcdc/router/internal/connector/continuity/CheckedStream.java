@@ -1,0 +1,120 @@
+package io.outboxcdc.router.internal.connector.continuity;
+
+import io.outboxcdc.router.internal.connector.acks.AcksLabel;
+import io.outboxcdc.router.internal.connector.offset.LabelledOffset;
+import io.outboxcdc.router.internal.connector.offset.SourceOffset;
+import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.source.SourceRecord;
+
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * One replication stream whose start position was checked. Debezium streams over a different connection than the check used, and
+ * after a failover that can be another server. No change is delivered and nothing is confirmed until the server is known to be
+ * the same.
+ */
+final class CheckedStream {
+
+    private final StreamSettings settings;
+    private final ServerSnapshot server;
+    private final ReceiptWriter receipts;
+    private final Map<String, Object> labels;
+    private final Supplier<Map<String, ?>> currentLabels = this::withAcks;
+    private volatile long start;
+    private volatile long confirmed;
+    private volatile Map<String, ?> lastStored = Map.of();
+    private volatile boolean verified;
+
+    /** {@code start} is 0 if Debezium is about to create the slot. */
+    CheckedStream(
+            StreamSettings settings,
+            ServerSnapshot server,
+            ReceiptWriter receipts,
+            Map<String, Object> labels,
+            long start) {
+        this.settings = settings;
+        this.server = server;
+        this.receipts = receipts;
+        this.labels = labels;
+        this.start = start;
+    }
+
+    void verify(List<SourceRecord> records) throws SQLException {
+        if (verified || records.isEmpty()) {
+            return;
+        }
+        boolean streams = records.stream()
+                .map(SourceRecord::sourceOffset)
+                .filter(Objects::nonNull)
+                .anyMatch(SourceOffset::isOfStream);
+        if (!streams && start != 0) {
+            return;
+        }
+        try (Session session = Session.plain(settings)) {
+            ServerReader reader = new ServerReader(session);
+            ServerSnapshot.Slot slot = reader.slot(settings.slot()).orElse(null);
+            if (slot == null
+                    || !reader.startedAt().equals(server.startedAt())
+                    || (start != 0 && slot.confirmed() > start && !settings.slotMayLead())
+                    || (streams && !slot.active() && !reader.hasWalSenderSince(server.nowMicros()))) {
+                throw new RetriableException(TaskCode.SERVER_CHANGED.message(
+                        "The server or slot " + settings.slot() + " changed while the task connected."));
+            }
+            if (start == 0) {
+                start = slot.confirmed();
+            }
+            if (streams) {
+                receipts.start(session, start);
+                verified = true;
+            }
+        }
+    }
+
+    boolean isStreaming() throws SQLException {
+        try (Session session = Session.plain(settings)) {
+            return new ServerReader(session).isStreaming(settings.slot());
+        }
+    }
+
+    Map<String, ?> labelled(Map<String, ?> offset) {
+        return new LabelledOffset(offset, currentLabels, start);
+    }
+
+    private Map<String, ?> withAcks() {
+        String acks = receipts.acksLabel();
+        if (acks.isEmpty()) {
+            return labels;
+        }
+        Map<String, Object> all = new HashMap<>(labels);
+        all.put(AcksLabel.NAME, acks);
+        return all;
+    }
+
+    /**
+     * The offset that may be confirmed to the slot. {@code stored} is ignored unless this stream wrote it, because an earlier
+     * stream's offset can be from an abandoned timeline.
+     */
+    synchronized Map<String, ?> confirmable(Map<String, ?> stored) {
+        if (!verified) {
+            return Map.of();
+        }
+        if (new OffsetLabels(labels).isOfSameStream(stored)) {
+            lastStored = stored;
+        }
+        long position =
+                StoredPosition.of(lastStored).map(StoredPosition::commit).orElse(start);
+        confirmed = Math.max(confirmed, Math.max(start, position));
+        return SourceOffset.startingAt(Map.of(), confirmed, 0);
+    }
+
+    void recordPosition() {
+        receipts.stop(verified ? Math.max(start, confirmed) : 0, lastStored);
+    }
+}

@@ -1,0 +1,243 @@
+package io.outboxcdc.router.internal.connector.continuity;
+
+import io.debezium.config.Configuration;
+import io.debezium.connector.postgresql.PostgresConnectorConfig;
+import io.debezium.spi.snapshot.Snapshotter;
+import io.outboxcdc.router.internal.connector.acks.LossDetector;
+import io.outboxcdc.router.internal.connector.continuity.Decision.Abandoned;
+import io.outboxcdc.router.internal.connector.continuity.Decision.Resume;
+import io.outboxcdc.router.internal.connector.continuity.Decision.StartAt;
+import io.outboxcdc.router.internal.connector.continuity.Decision.TrustSlot;
+import io.outboxcdc.router.internal.connector.offset.LsnTally;
+import io.outboxcdc.router.internal.connector.offset.ResumePoint;
+import io.outboxcdc.router.internal.connector.offset.SourceOffset;
+import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Chooses where each stream of a task starts, and filters and labels its records accordingly. For use by the task's thread. */
+public final class ContinuityGuard {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ContinuityGuard.class);
+    private static final long SNAPSHOT_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private volatile Optional<CheckedStream> stream = Optional.empty();
+    private Optional<ResumePoint> resumePoint = Optional.empty();
+    private Optional<SnapshotOverlap> overlap = Optional.empty();
+    private LsnTally tally = new LsnTally();
+    private Optional<LossDetector> detector = Optional.empty();
+    private boolean exactlyOnce;
+    private boolean lacksReceipt;
+    private boolean snapshotting;
+    private boolean snapshotQueued;
+    private long checkedNanos;
+
+    /**
+     * How Debezium is to start.
+     *
+     * @param offset replaces the stored one; empty for none
+     * @param established false if the slot is trusted without evidence
+     * @param stored the offset that Kafka has, with its labels
+     * @param position where the stream starts; 0 at the slot's creation
+     * @param skipsAhead whether that is after the stored offset
+     */
+    public record Start(
+            Map<String, ?> offset, boolean established, Map<String, ?> stored, long position, boolean skipsAhead) {}
+
+    /**
+     * Sets the detector for data loss in Kafka. To be called before the first start. Without a detector, the task's receipts
+     * prove nothing about Kafka.
+     */
+    public void deliverTo(Optional<LossDetector> kafka, boolean transactional) {
+        detector = kafka;
+        exactlyOnce = transactional;
+    }
+
+    /** The configuration for Debezium. After a snapshot it disables snapshots, so that the reconnect does not take another. */
+    public Configuration effective(Configuration config) {
+        return snapshotTaken() ? config.edit().with("snapshot.mode", "no_data").build() : config;
+    }
+
+    /** Throws a {@link RetriableException} to wait, and a {@link ConnectException} if reading would skip events. */
+    public Start start(
+            Configuration config,
+            PostgresConnectorConfig parsed,
+            Snapshotter snapshotter,
+            Supplier<Map<String, ?>> storedOffset,
+            Map<String, Object> otherLabels) {
+        StreamSettings settings = StreamSettings.of(config, parsed);
+        detector.ifPresent(kafka -> kafka.failWith(loss -> StartCheck.failure(settings, Continuity.lostByKafka(loss))));
+        StartCheck check;
+        try {
+            check = StartCheck.run(settings, storedOffset, snapshotter, detector);
+        } catch (SQLException e) {
+            throw unchecked(e);
+        }
+        lacksReceipt = check.server().registration().isPresent()
+                && (detector.isEmpty()
+                        || check.server().standby()
+                        || !check.registry().takesReceipts());
+        OffsetLabels previous = new OffsetLabels(check.stored());
+        Map<String, Object> stored = previous.removed();
+        long position = 0;
+        long time = check.server().nowMicros();
+        Optional<Abandoned> abandoned = Optional.empty();
+        if (check.decision() instanceof Resume resume) {
+            position = resume.position();
+            time = StoredPosition.of(stored).orElseThrow().commitMicros();
+        } else if (check.decision() instanceof TrustSlot trust) {
+            position = trust.position();
+        } else if (check.decision() instanceof StartAt start) {
+            position = start.position();
+            time = start.commitMicros();
+            abandoned = start.abandoned();
+        }
+        report(settings, check.decision(), position, abandoned);
+
+        Map<String, Object> labels = previous.next(check.server(), settings.slotMayLead(), abandoned);
+        labels.putAll(otherLabels);
+        ReceiptWriter receipts = new ReceiptWriter(
+                settings,
+                check,
+                new ReceiptJson.Author(
+                        settings.connector(), check.kafka().cluster(), exactlyOnce, new OffsetLabels(labels).stream()),
+                detector,
+                Optional.ofNullable(config.getString("topic.heartbeat.name"))
+                        .filter(name -> !name.isBlank())
+                        .orElse(config.getString("topic.heartbeat.prefix", "__debezium-heartbeat") + "."));
+        stream = Optional.of(new CheckedStream(settings, check.server(), receipts, labels, position));
+        boolean unfinished = SourceOffset.isOfUnfinishedSnapshot(stored) && !snapshotTaken();
+        boolean snapshot = unfinished || snapshotter.shouldSnapshotData(!stored.isEmpty(), false);
+        // Only an existing slot can overlap the snapshot. At position 0, Debezium creates the slot, which then begins
+        // exactly at the snapshot.
+        snapshotting = snapshot && position != 0;
+        snapshotQueued = false;
+        if (snapshotting) {
+            overlap = Optional.of(new SnapshotOverlap(config.asMap()));
+        }
+        tally = new LsnTally();
+        resumePoint = !snapshot && check.decision() instanceof Resume ? ResumePoint.of(stored) : Optional.empty();
+        return new Start(
+                snapshot || position == 0 ? stored : SourceOffset.startingAt(stored, position, time),
+                !(check.decision() instanceof TrustSlot),
+                check.stored(),
+                position,
+                !(check.decision() instanceof Resume)
+                        && (position == 0
+                                || position
+                                        > StoredPosition.of(stored)
+                                                .map(StoredPosition::commit)
+                                                .orElse(0L)));
+    }
+
+    /** Whether the last start found a registered slot for which it cannot keep a receipt. */
+    public boolean lacksReceipt() {
+        return lacksReceipt;
+    }
+
+    /** Suspends retention, and returns the failure for a gap that another check has found. */
+    public static ConnectException gap(StreamSettings settings, String problem) throws SQLException {
+        try (Session session = Session.plain(settings)) {
+            RegistryTables registry = RegistryTables.find(session, settings);
+            return StartCheck.failure(
+                    settings,
+                    new Decision.Fail(TaskCode.OFFSET_GAP, problem),
+                    registry,
+                    registry.read(session, settings.slot()));
+        }
+    }
+
+    /** Returns the polled records that Kafka does not have yet. */
+    public List<SourceRecord> undelivered(List<SourceRecord> polled) {
+        if (stream.isEmpty()) {
+            return polled;
+        }
+        try {
+            if (snapshotting) {
+                return snapshotPart(polled, overlap.orElseThrow());
+            }
+            stream.get().verify(polled);
+        } catch (SQLException e) {
+            throw unchecked(e);
+        }
+        List<SourceRecord> records = tally.completed(polled);
+        List<SourceRecord> following =
+                resumePoint.map(point -> point.undelivered(records)).orElse(records);
+        return overlap.map(snapshot -> snapshot.unpublished(following)).orElse(following);
+    }
+
+    public Map<String, ?> labelled(Map<String, ?> offset) {
+        return stream.isPresent() ? stream.get().labelled(offset) : offset;
+    }
+
+    /** What may be confirmed to the slot, given the offset that Kafka has committed; empty for nothing. For any thread. */
+    public Map<String, ?> confirmable(Map<String, ?> stored) {
+        return stream.filter(checked -> !stored.isEmpty())
+                .<Map<String, ?>>map(checked -> checked.confirmable(stored))
+                .orElse(Map.of());
+    }
+
+    /**
+     * Records the delivered position. Call it before the slot is released: an inactive slot that is past its recorded position
+     * looks advanced.
+     */
+    public void recordPosition() {
+        stream.ifPresent(CheckedStream::recordPosition);
+    }
+
+    /** To be called once Debezium has stopped streaming. */
+    public void stop() {
+        recordPosition();
+        stream = Optional.empty();
+    }
+
+    private boolean snapshotTaken() {
+        return overlap.filter(SnapshotOverlap::isFinished).isPresent();
+    }
+
+    private List<SourceRecord> snapshotPart(List<SourceRecord> polled, SnapshotOverlap snapshot) throws SQLException {
+        if (snapshot.isFinished() || (snapshotQueued && polled.isEmpty())) {
+            snapshot.finish();
+            throw new RetriableException("The snapshot is complete. Reconnecting to stream from the slot's position.");
+        }
+        // On an idle database no record shows that streaming has started, so ask the server.
+        if (polled.isEmpty() && Math.abs(System.nanoTime() - checkedNanos) > SNAPSHOT_CHECK_NANOS) {
+            snapshotQueued = stream.orElseThrow().isStreaming();
+            checkedNanos = System.nanoTime();
+        }
+        return snapshot.snapshotPart(polled);
+    }
+
+    private static void report(
+            StreamSettings settings, Decision decision, long position, Optional<Abandoned> abandoned) {
+        abandoned.ifPresent(range -> LOG.warn(
+                "HISTORY_DIVERGED: After a failover or restore, the server lacks WAL that was delivered between {} and {}. To list the events"
+                        + " that only Kafka has, run: outboxctl verify --connector {}",
+                Continuity.text(range.from()),
+                Continuity.text(range.to()),
+                settings.connector()));
+        if (decision instanceof TrustSlot) {
+            LOG.warn(
+                    "Slot {} is past the stored offset. Only lsn.flush.mode=connector (Debezium 3.4) with the default"
+                            + " offset.mismatch.strategy can rule out a gap.",
+                    settings.slot());
+        }
+        LOG.info(
+                "Reading slot {} from {}", settings.slot(), position == 0 ? "its creation" : Continuity.text(position));
+    }
+
+    private static RetriableException unchecked(SQLException cause) {
+        return new RetriableException("Cannot compare the stored offset with the server.", cause);
+    }
+}

@@ -1,0 +1,192 @@
+package io.outboxcdc.router.internal.connector.continuity;
+
+import io.outboxcdc.router.internal.connector.acks.AcksLabel;
+import io.outboxcdc.router.internal.connector.acks.LossDetector;
+import io.outboxcdc.router.internal.connector.acks.TopicMarks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps one stream's receipt in the database, where it survives whatever happens to Kafka. The position is recorded at the start and
+ * the stop. In between, a thread of its own checks Kafka and records the acknowledged offsets. Thread-safe.
+ */
+final class ReceiptWriter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReceiptWriter.class);
+    private static final long FIRST_CHECK_SECONDS = 1;
+    private static final long INTERVAL_SECONDS = 5;
+
+    /** What a receipt records. It omits the heartbeat topic's offsets, so that an idle pipeline writes nothing. */
+    private record Content(
+            long position, Map<String, ?> offset, Map<String, TopicMarks> marks, Optional<String> lossJson) {}
+
+    private final StreamSettings settings;
+    private final StartCheck check;
+    private final String heartbeatPrefix;
+    private final ReceiptJson.Author author;
+    private final Optional<LossDetector> detector;
+    private final ScheduledExecutorService executor;
+    private Optional<Content> written = Optional.empty();
+    private Optional<Content> atStop = Optional.empty();
+    private boolean failing;
+
+    ReceiptWriter(
+            StreamSettings settings,
+            StartCheck check,
+            ReceiptJson.Author author,
+            Optional<LossDetector> detector,
+            String heartbeatPrefix) {
+        this.heartbeatPrefix = heartbeatPrefix;
+        this.settings = settings;
+        this.check = check;
+        this.author = author;
+        this.detector = detector;
+        executor = Executors.newSingleThreadScheduledExecutor(work -> {
+            Thread thread = new Thread(work, "outbox-receipt-" + settings.slot());
+            thread.setDaemon(true);
+            return thread;
+        });
+        labelOffsetsSince(Map.of());
+    }
+
+    /**
+     * Writes the first receipt and schedules its updates. Call it once the stream is known to read the server that the start
+     * check examined.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // stop() cancels it
+    synchronized void start(Session session, long position) throws SQLException {
+        if (isWritable()) {
+            write(session, content(position, Map.of()));
+        }
+        if (detector.isPresent() && !executor.isShutdown()) {
+            executor.scheduleWithFixedDelay(
+                    () -> refresh(position), FIRST_CHECK_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    /**
+     * Ends the updates and writes the final receipt. A failed write of the same receipt is not retried, because a stopping task
+     * has little time. With a position of 0, it writes only if Kafka has lost records.
+     */
+    void stop(long position, Map<String, ?> offset) {
+        if (!executor.isShutdown()) {
+            executor.shutdown();
+            detector.filter(kafka -> position != 0 && isWritable()).ifPresent(LossDetector::checkBriefly);
+        }
+        Content content = content(position, offset);
+        synchronized (this) {
+            if ((position != 0 || content.lossJson.isPresent()) && !atStop.equals(Optional.of(content))) {
+                atStop = Optional.of(content);
+                writeIfChanged(content);
+            }
+        }
+    }
+
+    /**
+     * The acknowledgement label for an at-least-once offset, which Connect reads after its records are acknowledged. Empty with
+     * exactly-once, where the producer adds the label.
+     */
+    String acksLabel() {
+        return detector.filter(kafka -> !author.exactlyOnce())
+                .map(kafka -> kafka.label().text(kafka.ends(false)))
+                .orElse("");
+    }
+
+    private void labelOffsetsSince(Map<String, TopicMarks> receipt) {
+        AcksLabel label = isWritable() && check.registry().takesReceipts()
+                ? new AcksLabel(topic -> !topic.startsWith(heartbeatPrefix), receipt)
+                : AcksLabel.OFF;
+        detector.ifPresent(kafka -> kafka.labelWith(label));
+    }
+
+    private void refresh(long position) {
+        try {
+            detector.orElseThrow().check();
+            Content content = content(position, Map.of());
+            synchronized (this) {
+                if (!executor.isShutdown() && check.registry().takesReceipts()) {
+                    writeIfChanged(content);
+                }
+            }
+        } catch (RuntimeException e) {
+            if (!executor.isShutdown()) {
+                LOG.warn("Cannot check that Kafka still has the events of slot {}. Retrying.", settings.slot(), e);
+            }
+        }
+    }
+
+    private void writeIfChanged(Content content) {
+        String server = check.server().startedAt();
+        // If the server cannot be identified, a failover may have happened, so only the start position is safe to
+        // record.
+        boolean unsafe = server.isEmpty() && !content.offset.isEmpty() && content.lossJson.isEmpty();
+        if (!isWritable() || unsafe || written.equals(Optional.of(content))) {
+            return;
+        }
+        try (Session session = Session.impatient(settings)) {
+            if (content.lossJson.isPresent()
+                    || new ServerReader(session).startedAt().equals(server)) {
+                write(session, content);
+            }
+        } catch (SQLException e) {
+            warn(e);
+        }
+    }
+
+    private void write(Session session, Content content) throws SQLException {
+        try {
+            if (content.lossJson.isPresent()) {
+                long registered = check.server().registration().orElseThrow().registered();
+                check.registry().recordLoss(session, settings.slot(), registered, content.lossJson.get());
+                check.registry().markReplayPending(session, settings.slot(), registered);
+            } else {
+                Map<String, TopicMarks> marks = marks();
+                String receipt = ReceiptJson.text(author, content.position, content.offset, marks);
+                check.registry()
+                        .recordDelivered(session, settings.slot(), content.position, receipt, written.isEmpty());
+                labelOffsetsSince(marks);
+            }
+            written = Optional.of(content);
+            failing = false;
+        } catch (SQLException e) {
+            if (session.jdbc().isClosed()) {
+                throw e;
+            }
+            warn(e);
+        }
+    }
+
+    private void warn(SQLException e) {
+        if (!failing) {
+            LOG.warn(
+                    "Cannot record the position of slot {} in the database (SQLSTATE {}). Until that succeeds, only the stored offset has it.",
+                    settings.slot(),
+                    e.getSQLState());
+        }
+        failing = true;
+    }
+
+    private boolean isWritable() {
+        return check.server().registration().isPresent() && !check.server().standby();
+    }
+
+    private Content content(long position, Map<String, ?> offset) {
+        Map<String, TopicMarks> events = new HashMap<>(marks());
+        events.keySet().removeIf(topic -> topic.startsWith(heartbeatPrefix));
+        Optional<String> lossJson = detector.flatMap(
+                kafka -> kafka.loss().map(loss -> ReceiptJson.loss(author.cluster(), loss, kafka.shortfalls())));
+        return new Content(position, offset, events, lossJson);
+    }
+
+    private Map<String, TopicMarks> marks() {
+        return detector.map(LossDetector::marks).orElse(Map.of());
+    }
+}

@@ -1,0 +1,66 @@
+package io.outboxcdc.router.internal.connector.continuity;
+
+import io.debezium.config.Configuration;
+import io.debezium.connector.postgresql.connection.PostgresConnection;
+import io.debezium.jdbc.JdbcConfiguration;
+import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** One connection with the connector's credentials. Unlike Debezium's it never reconnects, so all answers are from one server. */
+public record Session(Connection jdbc) implements AutoCloseable {
+
+    static final String NAME = "Outbox continuity check";
+
+    /** The SQLSTATEs of an outage: connection errors, insufficient resources and shutdown. */
+    private static final Pattern OUTAGE = Pattern.compile("(08|53|57)...");
+
+    public static Session plain(StreamSettings settings) throws SQLException {
+        return open(settings.jdbc().edit());
+    }
+
+    /** Opens a session that accepts replication commands as well as SQL. */
+    static Session replication(StreamSettings settings) throws SQLException {
+        return open(settings.jdbc().edit().with("replication", "database").with("preferQueryMode", "simple"));
+    }
+
+    /** Opens a session that times out within the five seconds that Connect allows a task for stopping. */
+    static Session impatient(StreamSettings settings) throws SQLException {
+        return open(settings.jdbc().edit().with("loginTimeout", 3).with("socketTimeout", 3));
+    }
+
+    private static Session open(Configuration.Builder settings) throws SQLException {
+        // Skip database.initial.statements, which write to the WAL.
+        return new Session(new PostgresConnection(JdbcConfiguration.adapt(settings.build()), NAME).connection(false));
+    }
+
+    public <T> List<T> list(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
+        return Jdbc.list(jdbc, sql, mapper, parameters);
+    }
+
+    public <T> T one(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
+        return list(sql, mapper, parameters).get(0);
+    }
+
+    /** The first row, or nothing if the server refuses. Managed services refuse functions, each with its own SQLSTATE. */
+    public <T> Optional<T> ifAllowed(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
+        try {
+            return list(sql, mapper, parameters).stream().findFirst();
+        } catch (SQLException e) {
+            if (e.getSQLState() == null || OUTAGE.matcher(e.getSQLState()).matches()) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        jdbc.close();
+    }
+}

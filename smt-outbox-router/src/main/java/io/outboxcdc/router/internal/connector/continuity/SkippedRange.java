@@ -1,0 +1,78 @@
+package io.outboxcdc.router.internal.connector.continuity;
+
+import io.outboxcdc.router.internal.connector.continuity.SlotOutline.Begin;
+import io.outboxcdc.router.internal.connector.continuity.SlotOutline.End;
+import io.outboxcdc.router.internal.connector.continuity.SlotOutline.Mark;
+import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+
+import java.sql.SQLException;
+import java.util.Optional;
+
+/** Compares an offset with the part of the slot that resuming would skip. */
+final class SkippedRange {
+
+    /** A transaction takes its commit time before it writes the record, so times are only nearly in commit order. */
+    private static final long COMMIT_SKEW_MICROS = 2_000_000;
+
+    private final SlotOutline contents;
+    private final StoredPosition offset;
+    private long reached;
+    private long firstCommit;
+    private long lastCommit;
+    private long latestCommit;
+    private Optional<Mark> following = Optional.empty();
+
+    SkippedRange(SlotOutline contents, StoredPosition offset, long from, long to) throws SQLException {
+        this.contents = contents;
+        this.offset = offset;
+        reached = from;
+        while (reached < to) {
+            Mark mark = contents.next(to).orElse(null);
+            if (mark instanceof Begin begin && begin.commitStart() < to) {
+                lastCommit = begin.commitMicros();
+                firstCommit = firstCommit == 0 ? lastCommit : firstCommit;
+                latestCommit = Math.max(latestCommit, lastCommit);
+            } else if (mark instanceof End end && end.position() <= to) {
+                reached = end.position();
+            } else {
+                following = Optional.ofNullable(mark);
+                break;
+            }
+        }
+    }
+
+    /**
+     * Whether the range ends at the offset, by position and commit time. Equal LSNs alone prove nothing, because a restored
+     * server under the same load repeats them.
+     */
+    boolean endsAtOffset() {
+        return reached == offset.commit() && lastCommit <= offset.commitMicros();
+    }
+
+    /** Whether the range has a transaction that is newer than the offset, and so cannot have been delivered. */
+    boolean hasLaterCommit() {
+        return latestCommit > offset.commitMicros() + COMMIT_SKEW_MICROS;
+    }
+
+    /** Whether the slot already existed when the offset was stored. */
+    boolean beginsBeforeOffset() {
+        return firstCommit != 0 && firstCommit <= offset.commitMicros();
+    }
+
+    long latestCommitMicros() {
+        return Math.max(latestCommit, offset.commitMicros());
+    }
+
+    /** Whether the next transaction is the one that the offset lies in. */
+    boolean precedesOffsetTransaction(long walEnd) throws SQLException {
+        if (offset.kind() != StoredPosition.Kind.IN_TRANSACTION) {
+            return false;
+        }
+        if (following.isEmpty()) {
+            following = contents.next(walEnd);
+        }
+        return following.orElse(null) instanceof Begin begin
+                && begin.transaction() == offset.transaction()
+                && begin.commitMicros() == offset.commitMicros();
+    }
+}

@@ -1,0 +1,143 @@
+package io.outboxcdc.router.internal.connector.continuity;
+
+import io.debezium.spi.snapshot.Snapshotter;
+import io.outboxcdc.router.internal.connector.acks.LossDetector;
+import io.outboxcdc.router.internal.connector.continuity.Decision.Fail;
+import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.SlotRow;
+import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
+
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** What a starting task found in PostgreSQL and Kafka, and its decision on whether and where to read. */
+record StartCheck(
+        Map<String, ?> stored, ServerSnapshot server, RegistryTables registry, KafkaEvidence kafka, Decision decision) {
+
+    /** Compares the stored offset with the slot and with Kafka. Throws if the task must wait or fail. */
+    static StartCheck run(
+            StreamSettings settings,
+            Supplier<Map<String, ?>> offset,
+            Snapshotter snapshotter,
+            Optional<LossDetector> detector)
+            throws SQLException {
+        StartCheck check;
+        boolean probed;
+        try (Session session = Session.replication(settings)) {
+            RegistryTables registry = RegistryTables.find(session, settings);
+            ServerSnapshot server = new ServerReader(session).read(settings.slot(), registry);
+            // Read the offset after the slot. An earlier task stores an offset before it confirms it, so this order
+            // shows no false gap.
+            Map<String, ?> stored = offset.get();
+            KafkaEvidence kafka = KafkaEvidence.read(
+                    detector, server.registration().flatMap(SlotRow::receipt), new OffsetLabels(stored));
+            SlotProbe probe = new SlotProbe(session, settings);
+            Continuity continuity = new Continuity(
+                    settings.connector(),
+                    stored,
+                    server,
+                    kafka,
+                    settings.slotMayLead(),
+                    settings.pgoutput() ? Optional.of(probe) : Optional.empty());
+            // With a snapshot mode, deleting the offset asks for another snapshot.
+            if (stored.isEmpty() && !snapshotter.shouldSnapshotData(false, false)) {
+                continuity = continuity.with(continuity.offsetOfReceipt());
+            }
+            Optional<Decision> cutover = ShardCutover.read(session, settings.publication(), registry)
+                    .obstacle(StoredPosition.of(continuity.stored())
+                            .filter(read -> read.kind() != StoredPosition.Kind.START)
+                            .map(StoredPosition::commit)
+                            .orElse(0L));
+            Decision decision = cutover.isPresent() ? cutover.get() : continuity.decide();
+            // The snapshot mode, or a setting that trusts the slot, can ask Debezium to discard an unusable offset. Do
+            // that only for an unregistered slot; the operator must recover a registered one.
+            if (cutover.isEmpty()
+                    && decision instanceof Fail
+                    && server.registration().isEmpty()
+                    && (snapshotter.shouldSnapshotOnDataError() || settings.trustsSlot())) {
+                continuity = continuity.with(Map.of());
+                decision = continuity.decide();
+            }
+            check = new StartCheck(continuity.stored(), server, registry, kafka, decision);
+            probed = probe.wasUsed();
+        }
+        check.throwUnlessReadable(
+                settings, detector.map(LossDetector::shortfalls).orElse(""));
+        if (check.kafka.kafka() == GapRule.Kafka.LOST) {
+            // The check passed, so the slot still holds every event that Kafka lost, and they will be delivered again.
+            detector.ifPresent(LossDetector::reset);
+        }
+        if (probed) {
+            // Wait until the check's session has released the slot. Debezium would otherwise find it busy, and wait for
+            // slot.retry.delay.ms.
+            try (Session session = Session.plain(settings)) {
+                new ServerReader(session).releasedSlot(settings.slot());
+            }
+        }
+        return check;
+    }
+
+    private void throwUnlessReadable(StreamSettings settings, String shortfalls) throws SQLException {
+        String waiting = "Waiting to read slot " + settings.slot() + ": ";
+        if (decision instanceof Decision.Wait wait) {
+            throw new RetriableException(wait.code().message(waiting + wait.reason() + "."));
+        }
+        // An unavailable partition delays only a start that depends on the receipt.
+        if (!kafka.answered()
+                && (decision instanceof Fail fail ? fail.code() == TaskCode.OFFSET_GAP : stored.isEmpty())) {
+            throw new RetriableException(
+                    waiting + "Kafka has not answered for every partition that it was delivered to.");
+        }
+        if (decision instanceof Fail fail) {
+            boolean recorded = server.registration()
+                    .flatMap(SlotRow::receipt)
+                    .filter(receipt -> receipt.loss().equals(kafka.loss()))
+                    .isPresent();
+            if (kafka.kafka() == GapRule.Kafka.LOST && !recorded && fail.code() != TaskCode.OFFSET_OF_ANOTHER_SERVER) {
+                try (Session session = Session.plain(settings)) {
+                    registry.recordLoss(
+                            session,
+                            settings.slot(),
+                            server.registration().orElseThrow().registered(),
+                            ReceiptJson.loss(kafka.cluster(), kafka.loss(), shortfalls));
+                }
+            }
+            throw failure(settings, fail, registry, server.registration());
+        }
+    }
+
+    /** Suspends retention, and returns the task's failure. */
+    static ConnectException failure(
+            StreamSettings settings, Fail fail, RegistryTables registry, Optional<SlotRow> registration)
+            throws SQLException {
+        // An offset of another server can mean a wrong database address, which must not suspend that database's
+        // retention.
+        if (registration.isPresent()
+                && fail.code() != TaskCode.OFFSET_OF_ANOTHER_SERVER
+                && fail.code() != TaskCode.SHARD_CUTOVER_GAP) {
+            try (Session session = Session.plain(settings)) {
+                registry.markReplayPending(
+                        session, settings.slot(), registration.get().registered());
+            }
+        }
+        return failure(settings, fail);
+    }
+
+    static ConnectException failure(StreamSettings settings, Fail fail) {
+        String recover = settings.embedded()
+                ? "the steps in docs/how-to/use-rabbitmq-or-nats.md#recover-a-slot"
+                : "outboxctl slot recover --connector " + settings.connector();
+        String repair = switch (fail.code()) {
+            case OFFSET_OF_ANOTHER_SERVER -> "Check database.hostname. If this is the right server, run: " + recover;
+            case SHARD_CUTOVER_GAP ->
+                "Run outboxctl slot recreate --replay-since for each new slot: see docs/how-to/scale-out.md";
+            default -> "Run: " + recover;
+        };
+        return new ConnectException(fail.code() + ": Slot " + settings.slot() + " " + fail.problem() + ". " + repair);
+    }
+}

@@ -1,0 +1,51 @@
+package io.outboxcdc.router.internal.connector.continuity;
+
+import io.debezium.config.Configuration;
+import io.debezium.connector.postgresql.PostgresConnectorConfig;
+import io.debezium.jdbc.JdbcConfiguration;
+import io.debezium.relational.TableId;
+import io.outboxcdc.sql.internal.task.GapRule;
+
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/**
+ * The connector's settings that continuity depends on.
+ *
+ * @param trustsSlot whether the operator told Debezium to follow the slot wherever it is
+ * @param slotMayLead whether the slot can pass the offset without that being a fault
+ * @param embedded whether these are settings for Debezium's embedded engine
+ */
+public record StreamSettings(
+        String connector,
+        String slot,
+        String publication,
+        boolean pgoutput,
+        boolean trustsSlot,
+        boolean slotMayLead,
+        boolean embedded,
+        JdbcConfiguration jdbc,
+        Predicate<TableId> captures) {
+
+    private static final String FLUSH_MODE = "lsn.flush.mode";
+
+    public static StreamSettings of(Configuration config, PostgresConnectorConfig parsed) {
+        UnaryOperator<String> options = key -> config.getString(key, "");
+        boolean hasFlushMode = PostgresConnectorConfig.ALL_FIELDS.fieldWithName(FLUSH_MODE) != null;
+        return new StreamSettings(
+                config.getString("name", "NAME"),
+                config.getString(PostgresConnectorConfig.SLOT_NAME),
+                config.getString(PostgresConnectorConfig.PUBLICATION_NAME),
+                keyword(config, "plugin.name").equals("pgoutput"),
+                GapRule.trustsSlot(options),
+                GapRule.letsSlotLead(options, hasFlushMode),
+                config.hasKey("offset.storage"),
+                parsed.getJdbcConfig(),
+                parsed.getTableFilters().dataCollectionFilter()::isIncluded);
+    }
+
+    private static String keyword(Configuration config, String key) {
+        return config.getString(key, "").strip().toLowerCase(Locale.ROOT);
+    }
+}

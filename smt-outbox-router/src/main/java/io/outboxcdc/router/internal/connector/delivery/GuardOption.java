@@ -1,0 +1,82 @@
+package io.outboxcdc.router.internal.connector.delivery;
+
+import io.outboxcdc.router.internal.connector.output.OutputLimits;
+import io.outboxcdc.sql.internal.task.MarkerDefect;
+import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+
+/** The options that the connector adds to Debezium's. */
+public final class GuardOption {
+
+    static final String NAME = "delivery.guard.required";
+
+    private GuardOption() {}
+
+    public static ConfigDef addTo(ConfigDef options) {
+        return options.define(
+                        NAME,
+                        ConfigDef.Type.BOOLEAN,
+                        null,
+                        ConfigDef.Importance.LOW,
+                        "Whether the task fails if it cannot install its delivery guard, which prevents a commit race and detects"
+                                + " stalled topics. Defaults to true with exactly.once.support=required, and to false otherwise.")
+                .define(
+                        OutputLimits.MAX_REJECTIONS,
+                        ConfigDef.Type.INT,
+                        100,
+                        ConfigDef.Range.atLeast(0),
+                        ConfigDef.Importance.LOW,
+                        "How many consecutive events the converters and the transforms after the router may reject before the task"
+                                + " fails. With 0, all of them become dead letters.")
+                .define(
+                        TaskCode.Waits.OPTION,
+                        ConfigDef.Type.INT,
+                        (int) TaskCode.Waits.LIMIT.toMillis(),
+                        ConfigDef.Range.atLeast(0),
+                        ConfigDef.Importance.LOW,
+                        "How long the task retries a read-only server, a slot that is in use or a refused login before it fails."
+                                + " With 0, it retries without a limit, as it always does for an unreachable server.")
+                .define(
+                        MarkerDefect.OPTION,
+                        ConfigDef.Type.STRING,
+                        "",
+                        GuardOption::requireFixedRelease,
+                        ConfigDef.Importance.LOW,
+                        "The brokers' release, if it fixes KAFKA-20734. The warning about that defect then stops.");
+    }
+
+    private static void requireFixedRelease(String option, Object value) {
+        if (value instanceof String release && !release.isEmpty()) {
+            MarkerDefect.objection(release).ifPresent(objection -> {
+                throw new ConfigException(option, release, objection);
+            });
+        }
+    }
+
+    static String fixedBrokerVersion(Map<String, String> settings) {
+        return Objects.toString(settings.get(MarkerDefect.OPTION), "");
+    }
+
+    public static Duration waitLimit(Map<String, String> settings) {
+        return Duration.ofMillis((Integer)
+                Objects.requireNonNull(addTo(new ConfigDef()).parse(settings).get(TaskCode.Waits.OPTION)));
+    }
+
+    static int maxRejections(Map<String, String> settings) {
+        return (Integer)
+                Objects.requireNonNull(addTo(new ConfigDef()).parse(settings).get(OutputLimits.MAX_REJECTIONS));
+    }
+
+    public static boolean isRequired(Map<String, String> settings) {
+        return addTo(new ConfigDef()).parse(settings).get(NAME) instanceof Boolean explicit
+                ? explicit
+                : Objects.toString(settings.get("exactly.once.support"), "")
+                        .strip()
+                        .equalsIgnoreCase("required");
+    }
+}

@@ -1,0 +1,48 @@
+package io.outboxcdc.router.internal.connector.delivery;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Counts the writes to each topic that Kafka has not answered yet. Thread-safe. */
+final class PendingWrites {
+
+    private final Map<String, Counter> counters = new ConcurrentHashMap<>();
+
+    static final class Counter {
+
+        private final AtomicLong started = new AtomicLong();
+        private final AtomicLong finished = new AtomicLong();
+        private long finishedAtLastCheck = -1;
+
+        void finish() {
+            finished.incrementAndGet();
+        }
+    }
+
+    Counter start(String topic) {
+        Counter counter = counters.computeIfAbsent(topic, unused -> new Counter());
+        counter.started.incrementAndGet();
+        return counter;
+    }
+
+    Set<String> topics() {
+        return Set.copyOf(counters.keySet());
+    }
+
+    /** The topics that had a write pending at the previous call and have answered none since. */
+    synchronized Set<String> stalled() {
+        Set<String> stalled = new TreeSet<>();
+        counters.forEach((topic, counter) -> {
+            long finished = counter.finished.get();
+            boolean pending = counter.started.get() > finished;
+            if (pending && finished == counter.finishedAtLastCheck) {
+                stalled.add(topic);
+            }
+            counter.finishedAtLastCheck = pending ? finished : -1;
+        });
+        return stalled;
+    }
+}

@@ -1,0 +1,87 @@
+package io.outboxcdc.router.internal.connector.delivery;
+
+import io.outboxcdc.sql.internal.task.TaskCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Distinguishes a write that will never complete from a broker outage, which the producer has to wait out. Counts checks instead
+ * of time, so that a worker which was suspended does not blame Kafka. Not thread-safe.
+ */
+final class StallDetector {
+
+    static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(StallDetector.class);
+    private static final int CHECKS_WHILE_MISSING = checksUntil(TaskCode.TOPIC_MISSING);
+
+    /** Longer than the default {@code request.timeout.ms}, after which the producer replaces a dead connection. */
+    private static final int CHECKS_WHILE_AVAILABLE = checksUntil(TaskCode.TOPIC_STALLED);
+
+    private static final int CHECKS_BETWEEN_WARNINGS = 6;
+
+    private final PendingWrites pending;
+    private final Function<Set<String>, TopicHealth> kafka;
+    private final Map<String, Integer> missingFor = new TreeMap<>();
+    private final Map<String, Integer> unansweredFor = new TreeMap<>();
+    private int outageChecks;
+
+    StallDetector(PendingWrites pending, Function<Set<String>, TopicHealth> kafka) {
+        this.pending = pending;
+        this.kafka = kafka;
+    }
+
+    Optional<DeliveryException> check() {
+        Set<String> stalled = pending.stalled();
+        // Check all topics, not only the stalled ones: a transaction waits until the previous one has ended in each of
+        // its partitions.
+        TopicHealth health = stalled.isEmpty() ? new TopicHealth(Set.of(), true) : kafka.apply(pending.topics());
+        outageChecks = health.available() ? 0 : outageChecks + 1;
+        if (outageChecks % CHECKS_BETWEEN_WARNINGS == 1) {
+            LOG.warn("Writes to {} are waiting for unavailable Kafka brokers", stalled);
+        }
+        List<String> missing = persisting(
+                missingFor, stalled.stream().filter(health.missing()::contains).toList(), CHECKS_WHILE_MISSING);
+        if (!missing.isEmpty()) {
+            return Optional.of(new DeliveryException(
+                    TaskCode.TOPIC_MISSING,
+                    "Cannot write to " + missing + ": the topic does not exist."
+                            + " Restart the task; without topic.creation.* settings, create the topic first."
+                            + " Then run outboxctl slot recover to replay the events that it contained."));
+        }
+        List<String> unanswered =
+                persisting(unansweredFor, health.available() ? stalled : Set.of(), CHECKS_WHILE_AVAILABLE);
+        if (!unanswered.isEmpty()) {
+            return Optional.of(
+                    new DeliveryException(
+                            TaskCode.TOPIC_STALLED,
+                            "Kafka is available but has acknowledged no write to " + unanswered
+                                    + " for " + INTERVAL.toSeconds() * CHECKS_WHILE_AVAILABLE
+                                    + " s. If a topic was deleted and recreated,"
+                                    + " restart the task. Otherwise check the partition count, min.insync.replicas, max.message.bytes and quotas."));
+        }
+        return Optional.empty();
+    }
+
+    private static List<String> persisting(Map<String, Integer> streaks, Collection<String> topics, int checks) {
+        streaks.keySet().retainAll(topics);
+        topics.forEach(topic -> streaks.merge(topic, 1, Integer::sum));
+        return streaks.entrySet().stream()
+                .filter(streak -> streak.getValue() >= checks)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static int checksUntil(TaskCode failure) {
+        return (int) failure.failsAfter().orElseThrow().dividedBy(INTERVAL);
+    }
+}

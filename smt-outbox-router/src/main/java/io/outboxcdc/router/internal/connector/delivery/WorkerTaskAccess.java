@@ -1,0 +1,93 @@
+package io.outboxcdc.router.internal.connector.delivery;
+
+import io.outboxcdc.router.internal.connector.output.OutageWait;
+import io.outboxcdc.router.internal.upstream.ConnectField;
+import io.outboxcdc.router.internal.upstream.PrivateMethods;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.connect.source.SourceTask;
+import org.apache.kafka.connect.source.SourceTaskContext;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Reaches the producer and the transactions of the worker's object for this task. */
+record WorkerTaskAccess(Object worker, Object workerTask) {
+
+    static WorkerTaskAccess of(SourceTask task, SourceTaskContext context) throws ReflectiveOperationException {
+        Object worker =
+                ConnectField.WORKER.of(ConnectField.CONFIG_TRANSFORMER.of(ConnectField.CONFIG_STATE.of(context)));
+        for (Object workerTask : ((Map<?, ?>) ConnectField.TASKS.of(worker)).values()) {
+            if (task.equals(ConnectField.TASK.of(workerTask))) {
+                return new WorkerTaskAccess(worker, workerTask);
+            }
+        }
+        throw new IllegalStateException("the worker no longer runs this task");
+    }
+
+    @SuppressWarnings("unchecked") // as Connect declares it
+    Producer<byte[], byte[]> producer() throws ReflectiveOperationException {
+        return (Producer<byte[], byte[]>) ConnectField.PRODUCER.of(workerTask);
+    }
+
+    void replaceProducer(Producer<byte[], byte[]> producer) throws ReflectiveOperationException {
+        // Replace the offset store's producer too. Connect reports a failed offset write in preference to the failed
+        // commit, so that error must also name the cause.
+        if (transactionalOffsetsTopic().isPresent()) {
+            Object store = ((Optional<?>) ConnectField.CONNECTOR_STORE.of(ConnectField.OFFSET_STORE.of(workerTask)))
+                    .orElseThrow(IllegalStateException::new);
+            Object log = ConnectField.OFFSET_LOG.of(store);
+            Field offsetsProducer = ConnectField.OFFSETS_PRODUCER.in(log.getClass());
+            ConnectField.PRODUCER.set(workerTask, producer);
+            offsetsProducer.set(log, Optional.of(producer));
+        } else {
+            ConnectField.PRODUCER.set(workerTask, producer);
+        }
+    }
+
+    /**
+     * Creates the wait for an outage. It resolves Connect's private members now, so that a missing one is noticed at startup. The
+     * wait first commits the records that were sent, as Connect does for a paused task: their transaction would otherwise time
+     * out and fail the task.
+     */
+    OutageWait outageWait(boolean transactional) throws ReflectiveOperationException {
+        CountDownLatch stopRequested = (CountDownLatch) ConnectField.STOP_LATCH.of(workerTask);
+        OutageWait sleep = delay -> !stopRequested.await(delay.toMillis(), TimeUnit.MILLISECONDS);
+        if (!transactional) {
+            return sleep;
+        }
+        Field open = ConnectField.TRANSACTION_OPEN.in(workerTask.getClass());
+        if (open.getType() != boolean.class) {
+            throw new NoSuchFieldException("boolean transactionOpen");
+        }
+        Object boundaries = ConnectField.TRANSACTION_BOUNDARIES.of(workerTask);
+        Method commit = PrivateMethods.commitTransaction(boundaries);
+        return delay -> {
+            if (open.getBoolean(workerTask)) {
+                commit.invoke(boundaries);
+            }
+            return sleep.pause(delay);
+        };
+    }
+
+    long offsetFlushIntervalMillis() throws ReflectiveOperationException {
+        return ((AbstractConfig) ConnectField.WORKER_CONFIG.of(workerTask)).getLong("offset.flush.interval.ms");
+    }
+
+    AbstractConfig producerConfig() throws ReflectiveOperationException {
+        return (AbstractConfig) ConnectField.PRODUCER_CONFIG.of(producer());
+    }
+
+    /** The offsets topic, if the task's own producer writes the offsets, as it does with exactly-once; otherwise empty. */
+    Optional<String> transactionalOffsetsTopic() throws ReflectiveOperationException {
+        return producerConfig().getString(ProducerConfig.TRANSACTIONAL_ID_CONFIG) == null
+                ? Optional.empty()
+                : Optional.of(
+                        (String) PrivateMethods.call(ConnectField.OFFSET_STORE.of(workerTask), "primaryOffsetsTopic"));
+    }
+}

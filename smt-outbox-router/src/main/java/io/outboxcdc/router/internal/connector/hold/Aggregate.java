@@ -1,0 +1,58 @@
+package io.outboxcdc.router.internal.connector.hold;
+
+import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
+import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.data.Values;
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Identifies an aggregate in bounded space.
+ *
+ * @param key a digest of the aggregate id
+ * @param type {@link #ANY_TYPE} if it is missing or in doubt
+ */
+record Aggregate(UUID key, String type) {
+
+    static final String ANY_TYPE = "";
+
+    /** Longer than any topic name. */
+    private static final int LONGEST_TYPE = 255;
+
+    /** Empty for an event without a key, which belongs to no aggregate. */
+    static Optional<Aggregate> of(OutboxEvent event) {
+        String key = text(event.key());
+        String type = text(event.aggregateType());
+        if (type.codePointCount(0, type.length()) > LONGEST_TYPE) {
+            type = type.substring(0, type.offsetByCodePoints(0, LONGEST_TYPE));
+        }
+        return key.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Aggregate(UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)), type));
+    }
+
+    /** An id or key as PostgreSQL prints it; empty if it is NULL or blank. */
+    static String text(@Nullable Object value) {
+        if (value instanceof ByteBuffer buffer) {
+            return text(Utils.toArray(buffer.duplicate()));
+        }
+        if (value instanceof byte[] bytes) {
+            return bytes.length == 0 ? "" : "\\x" + HexFormat.of().formatHex(bytes);
+        }
+        if (value instanceof Struct struct) {
+            return Values.convertToString(struct.schema(), struct);
+        }
+        return value == null || value.toString().isBlank() ? "" : value.toString();
+    }
+
+    Aggregate heldFor(DeadLetterReason reason) {
+        return reason.blamesType() ? new Aggregate(key, ANY_TYPE) : this;
+    }
+}

@@ -1,0 +1,57 @@
+package io.outboxcdc.router.internal.connector.hold;
+
+import io.debezium.config.Configuration;
+import io.debezium.connector.postgresql.PostgresConnectorConfig;
+import io.debezium.relational.Tables.ColumnNameFilter;
+import io.outboxcdc.router.internal.connector.continuity.Session;
+import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
+import io.outboxcdc.router.internal.smt.decode.TableName;
+
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads a table's current columns with the connector's credentials. Used only for rows that do not fit the router's options. */
+record ColumnCatalog(StreamSettings settings, Map<String, String> config, DatabaseRetry retry) {
+
+    /**
+     * Selects a table's columns, and which of them are published. PostgreSQL 14 has no column lists, and only 18 can publish a
+     * generated column.
+     */
+    private static final String COLUMNS = """
+            SELECT array_agg(attname::text),
+                coalesce(array_agg(attname::text) FILTER (WHERE coalesce(listed @> to_jsonb(attname::text), true)
+                    AND (attgenerated = '' OR current_setting('server_version_num')::int >= 180000)), '{}'),
+                CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0'::pg_lsn
+            FROM pg_class c
+            JOIN pg_namespace n ON n.oid = relnamespace
+            JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+            LEFT JOIN (SELECT schemaname, tablename, to_jsonb(p) -> 'attnames' AS listed FROM pg_publication_tables p WHERE pubname = ?)
+                AS published ON (schemaname, tablename) = (nspname, relname)
+            WHERE nspname = ? AND relname = ? GROUP BY c.oid""";
+
+    Optional<CurrentColumns> read(TableName table) {
+        return retry.call("read the columns of table " + table, () -> query(table));
+    }
+
+    private Optional<CurrentColumns> query(TableName table) throws SQLException {
+        ColumnNameFilter included = new PostgresConnectorConfig(Configuration.from(config)).getColumnFilter();
+        try (Session session = Session.plain(settings)) {
+            return session.ifAllowed(
+                    COLUMNS,
+                    row -> new CurrentColumns(
+                            Set.of((String[]) row.getArray(1).getArray()),
+                            Stream.of((String[]) row.getArray(2).getArray())
+                                    .filter(column -> included.matches(null, table.schema(), table.table(), column))
+                                    .collect(Collectors.toSet()),
+                            row.getLong(3)),
+                    settings.publication(),
+                    table.schema(),
+                    table.table());
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.outboxcdc.router.internal.connector.hold;
+
+import io.outboxcdc.router.internal.connector.delivery.StreamErrors;
+import io.outboxcdc.router.internal.connector.output.OutageWait;
+import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Repeats a database call that the current record cannot proceed without.
+ *
+ * @param worker empty where the task's stop cannot be observed, as under Debezium's own task; the retries then have a time limit
+ */
+record DatabaseRetry(Optional<OutageWait> worker) {
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseRetry.class);
+    private static final Duration DELAY = Duration.ofSeconds(1);
+    private static final Duration LIMIT = TaskCode.ROW_NOT_KEPT.failsAfter().orElseThrow();
+    private static final int ATTEMPTS_PER_WARNING = 30;
+
+    /** {@code purpose} completes the words "Cannot ...". */
+    <T> T call(String purpose, HoldSession.Work<T> work) {
+        long since = System.nanoTime();
+        for (long attempt = 0; ; attempt++) {
+            try {
+                return work.run();
+            } catch (SQLException e) {
+                String problem = "Cannot " + purpose + ": " + StreamErrors.describe(e);
+                if (attempt % ATTEMPTS_PER_WARNING == 0) {
+                    LOG.warn("Delivery is waiting for PostgreSQL. {}", problem);
+                }
+                if (worker.isPresent()
+                        && StreamErrors.isOutage(e)
+                        && StreamErrors.obstacle(e).isEmpty()) {
+                    since = System.nanoTime();
+                }
+                if (System.nanoTime() - since > LIMIT.toNanos() || !pause()) {
+                    throw new ConnectException(
+                            TaskCode.ROW_NOT_KEPT.message(problem + ". A restart resumes at this event."));
+                }
+            }
+        }
+    }
+
+    private boolean pause() {
+        try {
+            if (worker.isPresent()) {
+                return worker.get().pause(DELAY);
+            }
+            Thread.sleep(DELAY.toMillis());
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ReflectiveOperationException e) {
+            LOG.warn("Cannot keep the task waiting", e);
+        }
+        return false;
+    }
+}

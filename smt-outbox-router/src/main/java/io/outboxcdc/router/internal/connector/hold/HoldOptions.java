@@ -1,0 +1,130 @@
+package io.outboxcdc.router.internal.connector.hold;
+
+import io.debezium.config.Configuration;
+import io.outboxcdc.router.internal.smt.config.Choice;
+import io.outboxcdc.router.internal.smt.config.RouterOption;
+import io.outboxcdc.router.internal.smt.config.Settings;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.router.internal.smt.validate.SettingsReader;
+import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.connect.errors.ConnectException;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Finds {@code on.invalid.event=hold} in a connector's configuration, and the settings under which it would be unsafe. */
+public record HoldOptions(Map<String, String> config) {
+
+    /** The option that asks for holding, with its transform's prefix. */
+    public Optional<String> option() {
+        return holding().map(prefix -> prefix + RouterOption.ON_INVALID.key);
+    }
+
+    public List<String> problems() {
+        String prefix = holding().orElse(null);
+        if (prefix == null) {
+            return List.of();
+        }
+        List<String> needs = new ArrayList<>();
+        // The router must come first: the task reads keys from untransformed records, and relies on the router to drop
+        // any record that is held.
+        if (!transforms().get(0).equals(prefix) || routers().size() > 1) {
+            needs.add("one router, as the first of transforms");
+        }
+        if (!value(prefix + "predicate").isEmpty()) {
+            needs.add("a router without a predicate; select tables with " + prefix + RouterOption.TABLES.key);
+        }
+        if (!value(prefix + RouterOption.MESSAGE_PREFIX.key).isEmpty()) {
+            needs.add("events in a table, which can be redriven and recovered; remove " + prefix
+                    + RouterOption.MESSAGE_PREFIX.key);
+        }
+        if (value("heartbeat.interval.ms").matches("0*")) {
+            needs.add("heartbeat.interval.ms above 0, so that the slot advances past held events");
+        }
+        if (toleratesErrors()) {
+            needs.add("errors.tolerance=none, so that Connect skips no record");
+        }
+        if (value("transaction.boundary").matches("interval|connector")) {
+            needs.add("transaction.boundary=poll");
+        }
+        if (value("snapshot.mode").equals("initial_only")) {
+            needs.add("a snapshot.mode that streams");
+        }
+        return needs.stream()
+                .map(need -> TaskCode.HOLD_UNSUPPORTED.message("on.invalid.event=hold needs " + need + "."))
+                .toList();
+    }
+
+    /** The settings of the router that holds. Fails if there are {@link #problems}. */
+    Optional<Settings> router() {
+        if (!problems().isEmpty()) {
+            throw new ConnectException(String.join(" ", problems()));
+        }
+        return holding().map(this::settings);
+    }
+
+    /** The embedded engine applies transforms on other threads, where the task cannot hold their records. */
+    public void rejectInEmbeddedEngine() {
+        if (holding().isPresent()) {
+            throw new ConnectException(
+                    TaskCode.HOLD_UNSUPPORTED.message(
+                            "on.invalid.event=hold needs Kafka Connect. In Debezium Server or the embedded engine, use dead-letter or fail."));
+        }
+    }
+
+    boolean hasOtherBroker() {
+        return routers().stream().anyMatch(prefix -> settings(prefix).broker() != Choice.Broker.KAFKA);
+    }
+
+    boolean toleratesErrors() {
+        return value("errors.tolerance").equals("all");
+    }
+
+    boolean hasRouter() {
+        return !routers().isEmpty();
+    }
+
+    /** The size above which some router's dead letter omits columns. */
+    int letterLimit(TopicCatalog topics) {
+        return routers().stream()
+                .map(this::settings)
+                .filter(router -> router.onInvalidEvent() != Choice.OnInvalidEvent.FAIL)
+                .mapToInt(router -> Math.min(
+                        router.maxRecordBytes(),
+                        topics.limits(router.deadLetterTopic()).maxRecordBytes()))
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    private Settings settings(String prefix) {
+        return SettingsReader.read(
+                Configuration.from(config).subset(prefix, true).asMap());
+    }
+
+    private Optional<String> holding() {
+        return routers().stream()
+                .filter(prefix -> value(prefix + RouterOption.ON_INVALID.key).equals(Choice.OnInvalidEvent.HOLD.text()))
+                .findFirst();
+    }
+
+    private List<String> routers() {
+        return transforms().stream()
+                .filter(prefix -> value(prefix + "type").matches("(io\\.outboxcdc\\.router\\.)?outboxrouter"))
+                .toList();
+    }
+
+    private List<String> transforms() {
+        return Arrays.stream(Objects.toString(config.get("transforms"), "").split(",", -1))
+                .map(alias -> "transforms." + alias.strip() + ".")
+                .toList();
+    }
+
+    private String value(String key) {
+        return Objects.toString(config.get(key), "").strip().toLowerCase(Locale.ROOT);
+    }
+}

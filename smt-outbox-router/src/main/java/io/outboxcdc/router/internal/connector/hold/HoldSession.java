@@ -1,0 +1,165 @@
+package io.outboxcdc.router.internal.connector.hold;
+
+import io.outboxcdc.router.internal.connector.continuity.Session;
+import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+import io.outboxcdc.router.internal.connector.delivery.StreamErrors;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+import io.outboxcdc.sql.internal.task.RowSecurity;
+import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
+import org.jspecify.annotations.Nullable;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Transactions on the hold tables of one slot. In statements, {@code {held}} names the table {@code <outbox>_held}, and
+ * {@code {slot}} is the slot's name. Connects on demand.
+ */
+final class HoldSession implements AutoCloseable {
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
+
+    /**
+     * Forces index scans, because the tables can grow faster than their statistics are updated, and makes writes as durable as
+     * the server allows.
+     */
+    private static final String CONFIGURE = """
+            SELECT set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false), set_config('jit', 'off', false),
+                set_config('plan_cache_mode', 'force_custom_plan', false), set_config('search_path', 'pg_catalog, pg_temp', false),
+                set_config('default_transaction_isolation', 'read committed', false), set_config('synchronous_commit', 'on', false),
+                set_config('idle_in_transaction_session_timeout', '30s', false), set_config('default_transaction_read_only', 'off', false)""";
+
+    @FunctionalInterface
+    interface Work<T> {
+        T run() throws SQLException;
+    }
+
+    private final StreamSettings settings;
+    private final OutboxObjects tables;
+    private @Nullable Session session;
+    private long firstStep;
+    private volatile long version;
+
+    HoldSession(StreamSettings settings, OutboxObjects tables) {
+        this.settings = settings;
+        this.tables = tables;
+    }
+
+    /** An outage restarts the stream, and an I/O error of the server may pass too. Any other error would recur at the same event. */
+    static ConnectException failure(SQLException cause) {
+        if (StreamErrors.isOutage(cause)) {
+            return new RetriableException("Cannot update the held events.", cause);
+        }
+        if (cause instanceof RowSecurity.HiddenRowsException) {
+            return new ConnectException(
+                    TaskCode.HOLD_TABLES_UNUSABLE.message(cause.getMessage() + ". Then restart the task."));
+        }
+        String error = StreamErrors.describe(cause);
+        return new ConnectException(
+                cause.getSQLState().startsWith("58")
+                        ? TaskCode.STREAM_FAILED.message("Cannot update the held events: " + error + ".")
+                        : TaskCode.HOLD_TABLES_UNUSABLE.message(
+                                error + ". Apply sql/55_holds.sql again, and restart the task."));
+    }
+
+    void claimed(long firstStep, long version) {
+        this.firstStep = firstStep;
+        this.version = version;
+    }
+
+    /** Allows sequential scans until the connection is closed. */
+    void allowTableScans() throws SQLException {
+        exists("SELECT set_config('enable_seqscan', 'on', false), set_config('statement_timeout', '0', false)");
+        connected().jdbc().setNetworkTimeout(Runnable::run, (int)
+                Duration.ofMinutes(5).toMillis());
+    }
+
+    long version() {
+        return version;
+    }
+
+    /** Runs a transaction whose changes an offset will depend on. */
+    <T> T write(Work<T> work) throws SQLException {
+        long next = version + 1;
+        T result = fenced(() -> {
+            execute("UPDATE {hold_reader} SET version = ? WHERE slot_name = {slot}", next);
+            return work.run();
+        });
+        version = next;
+        return result;
+    }
+
+    /**
+     * Runs a transaction that first locks the slot's row in {@code <outbox>_hold_reader}. Fails if another task has taken over,
+     * or if a failover has lost a write.
+     */
+    <T> T fenced(Work<T> work) throws SQLException {
+        return transaction(() -> {
+            if (!exists(
+                    "SELECT FROM {hold_reader} WHERE (slot_name, first_step, version) = ({slot}, ?, ?) FOR UPDATE",
+                    firstStep,
+                    version)) {
+                throw new SQLException(
+                        "The holds of slot " + settings.slot() + " were changed by another task or a failover.",
+                        "40001");
+            }
+            return work.run();
+        });
+    }
+
+    <T> T transaction(Work<T> work) throws SQLException {
+        try {
+            T result = work.run();
+            connected().jdbc().commit();
+            return result;
+        } catch (SQLException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    <T> List<T> list(String sql, RowMapper<T> reader, Object... parameters) throws SQLException {
+        // The slot's name needs no escaping, because Debezium accepts only letters, digits and underscores in it.
+        String named = PLACEHOLDER
+                .matcher(sql)
+                .replaceAll(name -> Matcher.quoteReplacement(
+                        name.group(1).equals("slot") ? "'" + settings.slot() + "'" : tables.related(name.group(1))));
+        return connected().list(named, reader, parameters);
+    }
+
+    boolean exists(String query, Object... parameters) throws SQLException {
+        return !list(query + " LIMIT 1", row -> true, parameters).isEmpty();
+    }
+
+    /** Returns the number of changed rows. */
+    long execute(String statement, Object... parameters) throws SQLException {
+        return list(
+                        "WITH changed AS (" + statement + " RETURNING 1) SELECT count(*) FROM changed",
+                        row -> row.getLong(1),
+                        parameters)
+                .get(0);
+    }
+
+    @Override
+    public void close() {
+        Utils.closeQuietly(session, "connection for held events");
+        session = null;
+    }
+
+    private Session connected() throws SQLException {
+        if (session == null) {
+            session = Session.plain(settings);
+            session.one(CONFIGURE, row -> true);
+            RowSecurity.requireAllRows(
+                    session.jdbc(), tables.outbox().schema(), tables.outbox().table(), RowSecurity.HOLD_TABLES);
+            session.jdbc().setAutoCommit(false);
+        }
+        return session;
+    }
+}

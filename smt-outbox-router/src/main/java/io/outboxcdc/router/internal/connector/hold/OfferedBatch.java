@@ -1,0 +1,113 @@
+package io.outboxcdc.router.internal.connector.hold;
+
+import io.outboxcdc.router.internal.smt.decode.ChangeReader;
+import io.outboxcdc.router.internal.smt.route.Router;
+import io.outboxcdc.router.internal.smt.route.Verdict;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * The records that Connect is transforming. A dead letter among them holds back its aggregate's later events, and can postpone
+ * all later records. Connect stores no offset for a record that a transform drops.
+ */
+final class OfferedBatch {
+
+    private final List<SourceRecord> records;
+
+    /** The released events, by step; empty if the records come from the stream. */
+    private final Map<Long, Arrival> released;
+
+    private final long offeredNanos = System.nanoTime();
+    private final Set<Long> withheld = new HashSet<>();
+    private final Map<Long, Verdict.DeadLetter> verdicts = new HashMap<>();
+    private @Nullable Map<UUID, List<Arrival>> byKey;
+    private long lastAdmitted = Long.MAX_VALUE;
+
+    OfferedBatch(List<SourceRecord> records, Map<Long, Arrival> released) {
+        this.records = records;
+        this.released = released;
+    }
+
+    List<SourceRecord> records() {
+        return records;
+    }
+
+    /** Whether the records are released followers, and not from the stream. */
+    boolean released() {
+        return !released.isEmpty();
+    }
+
+    Optional<Arrival> released(ConnectRecord<?> record) {
+        return Optional.ofNullable(released.get(SteppedOffset.stepOf(record)));
+    }
+
+    Duration age() {
+        return Duration.ofNanos(System.nanoTime() - offeredNanos);
+    }
+
+    Verdict decide(ConnectRecord<?> record, Router router) {
+        long step = SteppedOffset.stepOf(record);
+        if (step > lastAdmitted || (!withheld.isEmpty() && withheld.contains(step))) {
+            return new Verdict.Hold();
+        }
+        // Connect applies the SMT again after a failed send. A record that already holds its aggregate must remain a
+        // dead letter.
+        Optional<Verdict.DeadLetter> earlier = verdict(record);
+        if (earlier.isPresent()) {
+            return earlier.get();
+        }
+        // A released event is already decoded, because the settings may have changed since its row was written.
+        Arrival follower = released() ? released.get(step) : null;
+        return follower == null ? router.decide(record) : router.decide(follower.event());
+    }
+
+    Optional<Verdict.DeadLetter> verdict(ConnectRecord<?> record) {
+        return verdicts.isEmpty() ? Optional.empty() : Optional.ofNullable(verdicts.get(SteppedOffset.stepOf(record)));
+    }
+
+    List<Arrival> followersOf(Arrival letter, ChangeReader reader) {
+        if (byKey == null) {
+            byKey = records.stream()
+                    .flatMap(record -> released(record).or(() -> Arrival.of(record, reader)).stream())
+                    .collect(
+                            Collectors.groupingBy(arrival -> arrival.aggregate().key()));
+        }
+        return byKey.getOrDefault(letter.aggregate().key(), List.of()).stream()
+                .filter(other -> other.step() > letter.step() && !withheld.contains(other.step()))
+                .toList();
+    }
+
+    void held(Arrival letter, Verdict.DeadLetter verdict, List<Arrival> followers) {
+        verdicts.put(letter.step(), verdict);
+        followers.forEach(follower -> withheld.add(follower.step()));
+    }
+
+    void postponeAfter(long step) {
+        lastAdmitted = step;
+    }
+
+    long lastAdmitted() {
+        return lastAdmitted;
+    }
+
+    OfferedBatch postponed() {
+        List<SourceRecord> rest = lastAdmitted == Long.MAX_VALUE
+                ? List.of()
+                : records.stream()
+                        .filter(record -> SteppedOffset.stepOf(record) > lastAdmitted
+                                && !withheld.contains(SteppedOffset.stepOf(record)))
+                        .toList();
+        return new OfferedBatch(rest, released);
+    }
+}

@@ -1,0 +1,183 @@
+package io.outboxcdc.router.internal.connector.hold;
+
+import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
+import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.connector.output.RejectionHistory;
+import io.outboxcdc.router.internal.link.RejectedException;
+import io.outboxcdc.router.internal.link.TaskLink;
+import io.outboxcdc.router.internal.link.TaskThread;
+import io.outboxcdc.router.internal.smt.config.Settings;
+import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
+import io.outboxcdc.router.internal.smt.decode.TableName;
+import io.outboxcdc.router.internal.smt.route.Router;
+import io.outboxcdc.router.internal.smt.route.Verdict;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The SMT's link to an {@code OutboxConnectorTask}: its holds, kept rows and delivery guard, across Debezium's reconnects. For use by
+ * the task's thread, except for {@link #committed}.
+ */
+public final class OutboxTaskLink implements TaskLink, RejectionHistory {
+
+    /** Reads the next batch from the replication stream. */
+    @FunctionalInterface
+    public interface Source {
+        List<SourceRecord> read() throws InterruptedException;
+    }
+
+    private final DisabledSafeguards disabled;
+    private DatabaseRetry retry = new DatabaseRetry(Optional.empty());
+    private Optional<DeliveryGuard> guard = Optional.empty();
+    private boolean deferred;
+    private boolean maySkip = true;
+    private Optional<ColumnCatalog> catalog = Optional.empty();
+    private Optional<RedriveJournal> journal = Optional.empty();
+    private Optional<KeptRowWriter> keptRows = Optional.empty();
+    private volatile Optional<HoldingStream> holds = Optional.empty();
+
+    public OutboxTaskLink(DisabledSafeguards disabled) {
+        this.disabled = disabled;
+    }
+
+    /** The guard also lets a dead letter wait out a database outage of any length. To be called before {@link #start}. */
+    public void deliverThrough(DeliveryGuard installed) {
+        guard = Optional.of(installed);
+        retry = new DatabaseRetry(installed.outageWait());
+    }
+
+    /**
+     * Defers protecting the rows of complete dead letters from retention. The returned action protects them, and must run before
+     * each Kafka commit.
+     */
+    public Runnable deferUntilCommit() {
+        deferred = true;
+        return () -> keptRows.ifPresent(KeptRowWriter::beforeCommit);
+    }
+
+    /**
+     * Aligns the stored holds with the position at which a stream is about to start.
+     *
+     * @param exactlyOnce whether the stored offset is known to cover every record that was sent
+     */
+    public void start(
+            StreamSettings stream, Map<String, String> config, ContinuityGuard.Start start, boolean exactlyOnce) {
+        if (keptRows.isEmpty()) {
+            keptRows = Optional.of(
+                    new KeptRowWriter(stream, () -> new HoldOptions(config).letterLimit(topics()), retry, disabled));
+            journal = Optional.of(new RedriveJournal(stream));
+            catalog = Optional.of(new ColumnCatalog(stream, config, retry));
+            maySkip = new HoldOptions(config).toleratesErrors();
+        }
+        Optional<Settings> router = new HoldOptions(config).router();
+        Optional<HoldPosition> sent = exactlyOnce ? Optional.empty() : holds.map(HoldingStream::position);
+        try {
+            keptRows.get().checkAccess();
+            RoutingReport.send(stream, config);
+            Optional<HoldStartup.Result> found = HoldStartup.run(stream, router.isPresent(), start, sent);
+            holds = found.map(result -> new HoldingStream(router.orElseThrow(), this, result));
+        } catch (SQLException e) {
+            throw HoldSession.failure(e);
+        }
+    }
+
+    public List<SourceRecord> poll(Source source) throws InterruptedException {
+        TaskThread.bind(this);
+        keptRows.ifPresent(KeptRowWriter::beforePoll);
+        try {
+            return holds.isPresent() ? holds.get().poll(source) : source.read();
+        } catch (SQLException e) {
+            throw HoldSession.failure(e);
+        }
+    }
+
+    /** Tells the holds that Kafka has committed this offset, so that the changes it covers can become final. */
+    public void committed(Map<String, ?> offset) {
+        holds.ifPresent(stream -> HoldPosition.of(offset).ifPresent(stream::committed));
+    }
+
+    public void stop() {
+        TaskThread.unbind();
+        holds.ifPresent(HoldingStream::close);
+        keptRows.ifPresent(KeptRowWriter::close);
+    }
+
+    @Override
+    public TopicCatalog topics() {
+        return guard.map(DeliveryGuard::topics).orElse(TopicCatalog.UNKNOWN);
+    }
+
+    @Override
+    public Verdict decideWithHolds(ConnectRecord<?> change, Router router) {
+        return holds.isPresent()
+                ? holds.get().batch().decide(change, router)
+                : TaskLink.super.decideWithHolds(change, router);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // a source task has only SourceRecords
+    public <R extends ConnectRecord<R>> @Nullable R publish(R event, Verdict.Publish verdict, boolean expanded)
+            throws RejectedException {
+        // This comes first, because it may commit the open transaction, which lacks this event.
+        R sent = guard.isPresent() ? (R) guard.get().event((SourceRecord) event, expanded) : event;
+        // Release a kept row only with transactions, because only a commit proves that Kafka has the event.
+        if (sent != null && deferred && keptRows.isPresent()) {
+            keptRows.get().published(verdict.event());
+        }
+        return sent;
+    }
+
+    @Override
+    public boolean admitDeadLetter(ConnectRecord<?> record, Verdict.DeadLetter letter, boolean complete) {
+        if (holds.isPresent() && !holds.get().hold(record, letter)) {
+            return false;
+        }
+        if (deferred && !KeptRowWriter.isOnlyCopy(letter, complete)) {
+            keptRows.ifPresent(rows -> rows.keepAtCommit(letter));
+            return true;
+        }
+        keptRows.ifPresent(rows -> rows.keep(letter, complete));
+        return true;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // a source task has only SourceRecords
+    public <R extends ConnectRecord<R>> R publishDeadLetter(R letter) {
+        return guard.isPresent() ? (R) guard.get().letter((SourceRecord) letter) : letter;
+    }
+
+    @Override
+    public boolean maySkip(ConnectRecord<?> record) {
+        return maySkip;
+    }
+
+    @Override
+    public Optional<CurrentColumns> columns(ConnectRecord<?> record, TableName table) {
+        return catalog.flatMap(found -> found.read(table));
+    }
+
+    @Override
+    public Optional<List<String>> signalTables(String topicPrefix) {
+        return new StockTaskLink().signalTables(topicPrefix);
+    }
+
+    @Override
+    public boolean isReleasing() {
+        return holds.isPresent() && holds.get().batch().released();
+    }
+
+    @Override
+    public int countRedriven(List<Object> eventIds) {
+        return journal.map(found -> retry.call("look up redriven events", () -> found.countListed(eventIds)))
+                .orElse(0);
+    }
+}

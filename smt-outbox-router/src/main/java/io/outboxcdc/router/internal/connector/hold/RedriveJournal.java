@@ -1,0 +1,26 @@
+package io.outboxcdc.router.internal.connector.hold;
+
+import io.outboxcdc.router.internal.connector.continuity.Session;
+import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Reads {@code <outbox>_dead_letter}, in which a redrive commits the ids of all dead letters before it reinserts any row. */
+record RedriveJournal(StreamSettings settings) {
+    int countListed(List<Object> eventIds) throws SQLException {
+        List<String> ids = eventIds.stream().map(Aggregate::text).toList();
+        Set<String> listed = new HashSet<>();
+        try (Session session = Session.plain(settings)) {
+            for (OutboxObjects outbox : OutboxObjects.withJournal(session, settings)) {
+                listed.addAll(session.list(
+                        "SELECT event_id FROM " + outbox.related("dead_letter") + " WHERE event_id = ANY (?::text[])",
+                        row -> row.getString(1),
+                        (Object) ids.toArray(String[]::new)));
+            }
+        }
+        return (int) ids.stream().filter(listed::contains).count();
+    }
+}

@@ -1,0 +1,166 @@
+package io.outboxcdc.router.internal.connector.hold;
+
+import io.debezium.config.CommonConnectorConfig;
+import io.debezium.config.Configuration;
+import io.debezium.connector.postgresql.PostgresConnectorConfig;
+import io.debezium.pipeline.ChangeEventSourceCoordinator;
+import io.debezium.pipeline.EventDispatcher;
+import io.debezium.pipeline.signal.actions.SignalAction;
+import io.debezium.pipeline.signal.actions.SignalActionProvider;
+import io.debezium.pipeline.spi.Partition;
+import io.debezium.spi.schema.DataCollectionId;
+import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.link.TaskLink;
+import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
+import io.outboxcdc.router.internal.smt.decode.TableName;
+import io.outboxcdc.router.internal.smt.route.Verdict;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.data.Struct;
+import org.jspecify.annotations.Nullable;
+
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Gives the router the connector's settings, and so access to the database, under Debezium's own task or engine. Debezium passes its
+ * configuration to every provider of signal actions before it streams, so this needs no setting. It provides no action.
+ *
+ * <p>Every Debezium connector on the class path loads this class, so only {@link Postgres} may refer to the PostgreSQL connector.
+ */
+public final class StockTaskLink implements SignalActionProvider, TaskLink {
+
+    private static final String POSTGRES_CONFIG = "io.debezium.connector.postgresql.PostgresConnectorConfig";
+
+    private record Source(String topicPrefix, String database) {}
+
+    /** The tasks' configurations. The references are weak, because nothing reports the end of a task. */
+    private static final Map<Source, WeakReference<CommonConnectorConfig>> TASKS = new ConcurrentHashMap<>();
+
+    /**
+     * One writer per source that publishes to another broker. Nothing scans its dead letters later, so the row of every one is
+     * recorded.
+     */
+    private static final Map<Source, KeptRowWriter> WITHOUT_KAFKA = new ConcurrentHashMap<>();
+
+    private static final Map<String, List<String>> SIGNAL_TABLES = new ConcurrentHashMap<>();
+
+    /** Records the signal tables of a starting task, by its topic prefix. Connect shows a transform only its own options. */
+    public static void registerSignalTables(Map<String, String> connector) {
+        String tables = connector.getOrDefault("signal.data.collection", "").replace("\"", "");
+        SIGNAL_TABLES.put(
+                connector.getOrDefault("topic.prefix", ""),
+                List.of(tables.strip().split("\\s*,\\s*", -1)));
+    }
+
+    @Override
+    public Optional<List<String>> signalTables(String topicPrefix) {
+        return Optional.ofNullable(SIGNAL_TABLES.get(topicPrefix));
+    }
+
+    @Override
+    public <P extends Partition> Map<String, SignalAction<P>> createActions(
+            EventDispatcher<P, ? extends DataCollectionId> dispatcher,
+            ChangeEventSourceCoordinator<P, ?> coordinator,
+            CommonConnectorConfig config) {
+        if (config.getClass().getName().equals(POSTGRES_CONFIG)
+                && new HoldOptions(settings(config).asMap()).hasRouter()) {
+            registerSignalTables(settings(config).asMap());
+            TASKS.values().removeIf(task -> task.get() == null);
+            Source source = new Source(config.getLogicalName(), settings(config).getString("database.dbname", ""));
+            TASKS.put(source, new WeakReference<>(config));
+            WITHOUT_KAFKA.compute(source, (same, previous) -> {
+                if (previous != null) {
+                    previous.close();
+                }
+                return new HoldOptions(settings(config).asMap()).hasOtherBroker() ? Postgres.open(config) : null;
+            });
+            Postgres.write(config, KeptRowWriter::reportLimit);
+        }
+        return Map.of();
+    }
+
+    /**
+     * Protects a dead letter's row. With Kafka, each call opens a connection, so it does that only if the dead letter omits a
+     * column. The rows of a snapshot are covered by the size limit that was reported to retention.
+     */
+    @Override
+    public boolean admitDeadLetter(ConnectRecord<?> record, Verdict.DeadLetter letter, boolean complete) {
+        Source source = new Source(source(record, "name"), source(record, "db"));
+        // The map's lock serializes the engine's threads. Passing the dead letter as incomplete makes the call wait for
+        // its commit.
+        KeptRowWriter shared = WITHOUT_KAFKA.computeIfPresent(source, (same, rows) -> {
+            rows.keep(letter, false);
+            return rows;
+        });
+        if (shared == null && KeptRowWriter.isOnlyCopy(letter, complete)) {
+            task(record).ifPresent(config -> Postgres.write(config, rows -> rows.keep(letter, complete)));
+        }
+        return true;
+    }
+
+    @Override
+    public boolean maySkip(ConnectRecord<?> record) {
+        // During a snapshot, the registered configuration may still be that of the previous task.
+        return "r".equals(member(record.value(), "op"))
+                || task(record)
+                        .map(config -> new HoldOptions(settings(config).asMap()).toleratesErrors())
+                        .orElse(true);
+    }
+
+    @Override
+    public Optional<CurrentColumns> columns(ConnectRecord<?> record, TableName table) {
+        return task(record).flatMap(config -> Postgres.catalog(config).read(table));
+    }
+
+    private static Optional<CommonConnectorConfig> task(ConnectRecord<?> record) {
+        return Optional.ofNullable(TASKS.get(new Source(source(record, "name"), source(record, "db"))))
+                .map(WeakReference::get);
+    }
+
+    private static String source(ConnectRecord<?> record, String field) {
+        return member(member(record.value(), "source"), field) instanceof String text ? text : "";
+    }
+
+    private static @Nullable Object member(@Nullable Object value, String name) {
+        return value instanceof Struct struct && struct.schema().field(name) != null ? struct.get(name) : null;
+    }
+
+    private static final class Postgres {
+        static ColumnCatalog catalog(CommonConnectorConfig config) {
+            Configuration settings = settings(config);
+            return new ColumnCatalog(
+                    StreamSettings.of(settings, (PostgresConnectorConfig) config),
+                    settings.asMap(),
+                    new DatabaseRetry(Optional.empty()));
+        }
+
+        static KeptRowWriter open(CommonConnectorConfig config) {
+            Configuration settings = settings(config);
+            return new KeptRowWriter(
+                    StreamSettings.of(settings, (PostgresConnectorConfig) config),
+                    () -> new HoldOptions(settings.asMap()).letterLimit(TopicCatalog.UNKNOWN),
+                    new DatabaseRetry(Optional.empty()),
+                    new DisabledSafeguards());
+        }
+
+        static void write(CommonConnectorConfig config, Consumer<KeptRowWriter> change) {
+            KeptRowWriter rows = open(config);
+            try {
+                change.accept(rows);
+            } finally {
+                rows.close();
+            }
+        }
+    }
+
+    @SuppressWarnings("deprecation") // nothing else has the transforms' options
+    private static Configuration settings(CommonConnectorConfig config) {
+        return config.getConfig();
+    }
+}

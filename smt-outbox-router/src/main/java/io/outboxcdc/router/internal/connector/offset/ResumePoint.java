@@ -1,0 +1,85 @@
+package io.outboxcdc.router.internal.connector.offset;
+
+import org.apache.kafka.connect.source.SourceRecord;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import static io.outboxcdc.router.internal.connector.offset.SourceOffset.COMMIT_TIME;
+import static io.outboxcdc.router.internal.connector.offset.SourceOffset.LSN;
+import static io.outboxcdc.router.internal.connector.offset.SourceOffset.PROCESSED;
+import static io.outboxcdc.router.internal.connector.offset.SourceOffset.ROWS;
+import static io.outboxcdc.router.internal.connector.offset.SourceOffset.TRANSACTION;
+import static io.outboxcdc.router.internal.connector.offset.SourceOffset.TYPE;
+import static io.outboxcdc.router.internal.connector.offset.SourceOffset.number;
+
+/**
+ * The position at which a connector resumes. PostgreSQL sends whole transactions in commit order. From the end of the last
+ * commit, it therefore sends everything undelivered, and repeats at most the first part of one transaction. A record is skipped
+ * only if its offset proves that it belongs to that part.
+ *
+ * @param stored the offset of the last record that was delivered
+ */
+public record ResumePoint(Map<String, ?> stored) {
+
+    /** Empty if nothing has been streamed yet, or a snapshot must continue. */
+    public static Optional<ResumePoint> of(Map<String, ?> stored) {
+        return stored.get(PROCESSED) == null || SourceOffset.isOfSnapshot(stored)
+                ? Optional.empty()
+                : Optional.of(new ResumePoint(stored));
+    }
+
+    /**
+     * Filters out delivered records. No remaining record, even a heartbeat, moves the offset back, or the next restart would
+     * duplicate events.
+     */
+    public List<SourceRecord> undelivered(List<SourceRecord> records) {
+        List<SourceRecord> undelivered = new ArrayList<>(records.size());
+        for (SourceRecord record : records) {
+            Map<String, ?> offset = record.sourceOffset();
+            if (offset == null || !isBehind(offset) || SourceOffset.isOfSnapshot(offset)) {
+                undelivered.add(record);
+            } else if (offset.get(PROCESSED) == null) {
+                undelivered.add(SourceOffset.replaced(record, stored));
+            }
+        }
+        return undelivered;
+    }
+
+    private boolean isBehind(Map<String, ?> offset) {
+        return offset.get(PROCESSED) == null || (isOfSameTransaction(offset) && wasRead(offset));
+    }
+
+    /**
+     * Whether the record was delivered before the stored offset. Within a transaction, LSNs never decrease. One LSN has at most
+     * one logical message, and the rows of one WAL record.
+     */
+    private boolean wasRead(Map<String, ?> offset) {
+        if (isBegin(offset) || isBegin(stored)) {
+            return isBegin(offset);
+        }
+        if (number(offset, LSN) != number(stored, LSN)) {
+            return number(offset, LSN) < number(stored, LSN);
+        }
+        if (SourceOffset.isOfMessage(offset)) {
+            return SourceOffset.isOfMessage(stored) || stored.containsKey(SourceOffset.MESSAGE_BEFORE);
+        }
+        return SourceOffset.isOfRow(offset)
+                && number(offset, ROWS)
+                        <= number(stored, SourceOffset.isOfRow(stored) ? ROWS : SourceOffset.ROWS_BEFORE);
+    }
+
+    private static boolean isBegin(Map<String, ?> offset) {
+        return "BEGIN".equals(offset.get(TYPE));
+    }
+
+    /** The transaction id alone is not enough, because a restored database reuses ids. */
+    private boolean isOfSameTransaction(Map<String, ?> offset) {
+        long transaction = number(stored, TRANSACTION);
+        return transaction != 0
+                && number(offset, TRANSACTION) == transaction
+                && number(offset, COMMIT_TIME) == number(stored, COMMIT_TIME);
+    }
+}

@@ -1,5 +1,0 @@
-/** Connector: establishes, before the task reads, that no event lies between its offset and its slot. Internal: may change in any release. */
-@NullMarked
-package io.outboxcdc.router.internal.continuity;
-
-import org.jspecify.annotations.NullMarked;

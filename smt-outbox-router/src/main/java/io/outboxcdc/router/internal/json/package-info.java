@@ -1,5 +1,0 @@
-/** SMT: converts between JSON text and Connect data. Internal: may change in any release. */
-@NullMarked
-package io.outboxcdc.router.internal.json;
-
-import org.jspecify.annotations.NullMarked;

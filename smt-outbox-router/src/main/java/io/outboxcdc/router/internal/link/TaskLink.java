@@ -1,0 +1,57 @@
+package io.outboxcdc.router.internal.link;
+
+import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
+import io.outboxcdc.router.internal.smt.route.Router;
+import io.outboxcdc.router.internal.smt.route.Verdict;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that the SMT asks of its task. These calls may query, write and wait, which the {@link Router} never does itself. The
+ * defaults stand for a task that keeps no state.
+ */
+public interface TaskLink extends SourceCatalog {
+
+    default TopicCatalog topics() {
+        return TopicCatalog.UNKNOWN;
+    }
+
+    /** The verdict under {@code on.invalid.event=hold}, where it also depends on the aggregate's earlier events. */
+    default Verdict decideWithHolds(ConnectRecord<?> change, Router router) {
+        throw new ConnectException(TaskCode.HOLD_UNSUPPORTED.message(
+                "on.invalid.event=hold needs connector.class=io.outboxcdc.router.OutboxConnector in Kafka Connect."
+                        + " Change the class, or use dead-letter or fail."));
+    }
+
+    /**
+     * Returns the record that Connect is to send for an event, or null if a later transform filters it out.
+     *
+     * @param expanded whether the value's schema is inferred from each row
+     */
+    default <R extends ConnectRecord<R>> @Nullable R publish(R event, Verdict.Publish verdict, boolean expanded)
+            throws RejectedException {
+        return event;
+    }
+
+    /**
+     * Stores what a redrive needs, and returns whether the dead letter may be sent now. If not, the task offers the change again.
+     *
+     * @param complete whether the dead letter has every column
+     */
+    default boolean admitDeadLetter(ConnectRecord<?> change, Verdict.DeadLetter verdict, boolean complete) {
+        return true;
+    }
+
+    /** Returns the record that Connect is to send for a dead letter, which is never dropped or rejected. */
+    default <R extends ConnectRecord<R>> R publishDeadLetter(R letter) {
+        return letter;
+    }
+
+    /** Whether Connect may skip the record if the SMT throws. True if the connector's configuration is unknown. */
+    default boolean maySkip(ConnectRecord<?> change) {
+        return true;
+    }
+}

@@ -1,5 +1,0 @@
-/** SMT: turns an outbox row into an event or a dead letter. Internal: may change in any release. */
-@NullMarked
-package io.outboxcdc.router.internal.route;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,62 @@
+package io.outboxcdc.router.internal.smt.config;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The parsed values of the {@linkplain RouterOption options}. Immutable.
+ *
+ * @param tables         patterns for the outbox tables; empty for every table
+ * @param maxRecordBytes measured before conversion
+ * @param lastPartition  the highest partition that a row may name
+ * @param expansion      empty unless JSON payloads are expanded
+ * @param messagePrefix  empty unless logical messages are routed
+ */
+public record Settings(
+        List<Pattern> tables,
+        Columns columns,
+        Routing routing,
+        Optional<String> eventTypeHeader,
+        Choice.OnInvalidEvent onInvalidEvent,
+        int maxHeldAggregates,
+        String deadLetterTopic,
+        int maxRecordBytes,
+        int lastPartition,
+        Choice.SnapshotEvents snapshotEvents,
+        Choice.OnUpdate onUpdate,
+        boolean tombstoneOnEmptyPayload,
+        Optional<Expansion> expansion,
+        boolean cloudEvents,
+        Optional<String> cloudEventsSource,
+        Optional<String> cloudEventsContentType,
+        Optional<String> messagePrefix,
+        Choice.Broker broker) {
+
+    /** How aggregate types map to topics. An empty {@code allowedTypes} allows all. */
+    public record Routing(Pattern regex, String replacement, Set<String> allowedTypes, int maxTopics) {}
+
+    /** How JSON payloads become structured data. */
+    public record Expansion(
+            boolean missingIsNull, boolean ignoreNulls, boolean ignoreEmptyArrays, String nameAdjustment) {}
+
+    /**
+     * The configured column names. A list holds alternatives, of which the first that the table has is used.
+     *
+     * @param eventType empty if no option needs the event type
+     * @param ignoreMissing whether to skip additional columns that the table lacks
+     */
+    public record Columns(
+            String id,
+            List<String> key,
+            List<String> aggregateType,
+            String payload,
+            List<String> eventType,
+            Optional<String> headers,
+            Optional<String> timestamp,
+            Optional<String> schemaVersion,
+            String spanContext,
+            List<Placement> placed,
+            boolean ignoreMissing) {}
+}

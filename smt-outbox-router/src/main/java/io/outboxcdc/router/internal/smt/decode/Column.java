@@ -1,0 +1,53 @@
+package io.outboxcdc.router.internal.smt.decode;
+
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Struct;
+import org.jspecify.annotations.Nullable;
+
+/** A column of the outbox table, looked up once per table schema. */
+public final class Column {
+
+    /** The schema name of a column whose PostgreSQL type no longer exists. */
+    public static final String DROPPED_TYPE = "io.outboxcdc.DroppedType";
+
+    private final Field field;
+    private final boolean hasDefault;
+
+    /** Stands for a column that an older row lacks, or has with an unusable type. Its value is always null. */
+    static Column absent(String name) {
+        return new Column(new Field(name, -1, Schema.OPTIONAL_STRING_SCHEMA));
+    }
+
+    Column(Field field) {
+        this.field = field;
+        this.hasDefault = field.schema().defaultValue() != null;
+    }
+
+    public String name() {
+        return field.name();
+    }
+
+    public boolean isAbsent() {
+        return field.index() < 0;
+    }
+
+    boolean hasDroppedType() {
+        return DROPPED_TYPE.equals(schema().name());
+    }
+
+    public Schema schema() {
+        return field.schema();
+    }
+
+    /**
+     * Returns the row's value, or null for NULL. {@link Struct#get(Field)} would substitute the column's default, which
+     * the connector reports as 1970 for {@code DEFAULT now()}.
+     */
+    public @Nullable Object of(Struct row) {
+        if (isAbsent()) {
+            return null;
+        }
+        return hasDefault ? row.getWithoutDefault(field.name()) : row.get(field);
+    }
+}

@@ -1,0 +1,239 @@
+package io.outboxcdc.router.internal.smt.decode;
+
+import io.outboxcdc.router.internal.smt.config.Settings;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.errors.DataException;
+import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Reads the fields of Debezium's change envelope, which it looks up once per schema. Fields that only some connectors
+ * or versions write may be missing, as may the whole {@code source} block.
+ */
+public final class Envelope {
+
+    private static final String SUFFIX = ".Envelope";
+
+    private final Column operation;
+    private final @Nullable Column after;
+    private final @Nullable Column capturedAt;
+    private final @Nullable Column source;
+    private final @Nullable Column sourceName;
+    private final @Nullable Column sourceTime;
+    private final @Nullable Column sourceSequence;
+    private final @Nullable Column sourceSchema;
+    private final @Nullable Column sourceTable;
+    private final @Nullable Column sourceLsn;
+    private final @Nullable Column sourceTransaction;
+    private final @Nullable Column binlogFile;
+    private final @Nullable Column binlogOffset;
+    private final @Nullable Column binlogRow;
+    private final Optional<TableName> nameInSchema;
+    private final boolean message;
+    private volatile @Nullable OutboxTable outbox;
+    private volatile @Nullable Outdated outdated;
+
+    /**
+     * How to read rows that predate a configured column. It applies only up to {@code lsn}, because later rows should have the
+     * column.
+     */
+    private record Outdated(OutboxTable table, long lsn) {}
+
+    /** Whether records of this schema are row changes. Like the stock router, it decides by the schema's name. */
+    public static boolean isChange(@Nullable Schema schema) {
+        return schema != null && schema.name() != null && schema.name().endsWith(SUFFIX);
+    }
+
+    Envelope(Schema schema) {
+        Column op = column(schema, "op");
+        if (op == null) {
+            throw new DataException("Record with schema " + schema.name()
+                    + " is not a change record: op is not a valid field name. Put the router before transforms"
+                    + " that unwrap change records.");
+        }
+        operation = op;
+        after = column(schema, "after");
+        capturedAt = column(schema, "ts_ms");
+        source = column(schema, "source");
+        Schema position = source == null ? null : source.schema();
+        sourceName = column(position, "name");
+        sourceTime = column(position, "ts_ms");
+        sourceSequence = column(position, "sequence");
+        binlogFile = column(position, "file");
+        binlogOffset = column(position, "pos");
+        binlogRow = column(position, "row");
+        // MySQL has no schemas: the database qualifies a table.
+        sourceSchema = column(position, isBinlog() ? "db" : "schema");
+        sourceTable = column(position, "table");
+        sourceLsn = column(position, "lsn");
+        sourceTransaction = column(position, isBinlog() ? "gtid" : "txId");
+        message = MessageReader.isMessage(schema);
+        nameInSchema = message
+                ? Optional.empty()
+                : TableName.lastPartsOf(schema.name().substring(0, schema.name().length() - SUFFIX.length()));
+    }
+
+    /** Debezium's code of the operation, such as {@code c} for an INSERT. */
+    String operation(Struct change) {
+        if (operation.of(change) instanceof String code) {
+            return code;
+        }
+        throw new DataException("Change record with schema " + change.schema().name() + " names no operation in op.");
+    }
+
+    @Nullable
+    Struct after(Struct change) {
+        return after == null ? null : (Struct) after.of(change);
+    }
+
+    /** When the connector read the change, in milliseconds since 1970. */
+    @Nullable
+    Long capturedAt(Struct change) {
+        return capturedAt != null && capturedAt.of(change) instanceof Long millis ? millis : null;
+    }
+
+    /** When the change was committed, in milliseconds since 1970. */
+    @Nullable
+    Long committedAt(Struct change) {
+        Struct position = source(change);
+        return position != null && sourceTime != null && sourceTime.of(position) instanceof Long millis ? millis : null;
+    }
+
+    Optional<String> connector(Struct change) {
+        return sourceText(sourceName, change);
+    }
+
+    Optional<String> sequence(Struct change) {
+        return sourceText(sourceSequence, change);
+    }
+
+    private Optional<String> sourceText(@Nullable Column column, Struct change) {
+        Struct position = source(change);
+        return position == null ? Optional.empty() : Optional.ofNullable(text(column, position));
+    }
+
+    /** Whether this is the envelope of logical decoding messages, which belong to no table. */
+    boolean isMessage() {
+        return message;
+    }
+
+    Optional<TableName> table(Struct change) {
+        Struct position = source(change);
+        String schema = position == null ? null : text(sourceSchema, position);
+        String table = position == null ? null : text(sourceTable, position);
+        return schema == null || table == null ? nameInSchema : Optional.of(new TableName(schema, table));
+    }
+
+    SourcePosition position(Struct change) {
+        Struct position = source(change);
+        return new SourcePosition(
+                table(change),
+                position != null && sourceLsn != null && sourceLsn.of(position) instanceof Long lsn
+                        ? Optional.of(String.format("%X/%X", lsn >>> 32, lsn & 0xFFFF_FFFFL))
+                        : Optional.empty(),
+                position == null || sourceTransaction == null
+                        ? Optional.empty()
+                        : Optional.ofNullable(sourceTransaction.of(position)).map(Object::toString));
+    }
+
+    /** Whether the changes come from MySQL or MariaDB. */
+    boolean isBinlog() {
+        return binlogFile != null;
+    }
+
+    /**
+     * The change's binlog position. Empty for PostgreSQL, and for the rows of a snapshot, which all report the position where
+     * streaming starts.
+     */
+    Optional<BinlogPosition> binlog(Struct change) {
+        Struct position = source(change);
+        return position != null
+                        && binlogOffset != null
+                        && binlogRow != null
+                        && !operation(change).equals("r")
+                        && binlogOffset.of(position) instanceof Long offset
+                        && binlogRow.of(position) instanceof Integer row
+                ? sourceText(binlogFile, change).map(file -> new BinlogPosition(file, offset, row))
+                : Optional.empty();
+    }
+
+    /** Resolves the outbox's columns from the first row, and reuses them for all rows of this schema. */
+    OutboxTable outbox(Struct row, Settings.Columns columns, ConnectRecord<?> record, SourceCatalog catalog) {
+        OutboxTable known = outbox;
+        if (known != null) {
+            return known;
+        }
+        Struct change = (Struct) record.value();
+        Outdated earlier = outdated;
+        if (earlier == null && OutboxTableReader.ifFits(row.schema(), columns).isEmpty()) {
+            earlier = table(change)
+                    .flatMap(name -> catalog.columns(record, name))
+                    .filter(now -> OutboxTableReader.predates(row.schema(), columns, now))
+                    .map(now -> new Outdated(
+                            OutboxTableReader.readPartly(row.schema(), columns, Optional.of(now)), now.lsn()))
+                    .orElse(null);
+            outdated = earlier;
+        }
+        if (earlier != null && wasInsertedBefore(change, earlier.lsn)) {
+            return earlier.table;
+        }
+        known = OutboxTableReader.read(row.schema(), columns, position(change).tableOrUnknown());
+        outbox = known;
+        return known;
+    }
+
+    private boolean wasInsertedBefore(Struct change, long limit) {
+        Struct position = source(change);
+        return operation(change).equals("c")
+                && position != null
+                && sourceLsn != null
+                && sourceLsn.of(position) instanceof Long lsn
+                && lsn < limit;
+    }
+
+    OutboxTable heldOutbox(
+            Struct row,
+            Settings.Columns current,
+            Optional<Settings.Columns> heldWith,
+            Supplier<Optional<CurrentColumns>> now) {
+        OutboxTable known = outbox;
+        if (known == null) {
+            known = OutboxTableReader.ifFits(row.schema(), current)
+                    .or(() -> heldWith.flatMap(earlier -> OutboxTableReader.ifFits(row.schema(), earlier)))
+                    .orElseGet(() -> OutboxTableReader.readPartly(row.schema(), current, now.get()));
+            outbox = known;
+        }
+        return known;
+    }
+
+    /** Whether the change is of Debezium's signal table. A table that can be read as an outbox never is. */
+    boolean isSignal(Struct change, Settings.Columns columns, SourceCatalog catalog) {
+        if (outbox != null || outdated != null || after == null) {
+            return false;
+        }
+        Schema rows = after.schema();
+        return table(change)
+                        .filter(name -> SignalTables.includes(
+                                catalog.signalTables(connector(change).orElse("")), name, rows))
+                        .isPresent()
+                && OutboxTableReader.ifFits(rows, columns).isEmpty();
+    }
+
+    private @Nullable Struct source(Struct change) {
+        return source == null ? null : (Struct) source.of(change);
+    }
+
+    private static @Nullable String text(@Nullable Column column, Struct position) {
+        return column != null && column.of(position) instanceof String text && !text.isEmpty() ? text : null;
+    }
+
+    private static @Nullable Column column(@Nullable Schema schema, String name) {
+        Field field = schema == null || schema.type() != Schema.Type.STRUCT ? null : schema.field(name);
+        return field == null ? null : new Column(field);
+    }
+}

@@ -1,0 +1,154 @@
+package io.outboxcdc.router.internal.smt.route;
+
+import io.outboxcdc.router.internal.smt.config.Settings;
+import io.outboxcdc.router.internal.smt.decode.Column;
+import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
+import io.outboxcdc.router.internal.smt.decode.SourcePosition;
+import io.outboxcdc.router.internal.smt.header.EventHeader;
+import io.outboxcdc.router.internal.smt.json.JsonText;
+import io.outboxcdc.router.internal.smt.model.HeaderNames;
+import io.outboxcdc.router.internal.smt.model.RecordSize;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.header.ConnectHeaders;
+import org.apache.kafka.connect.header.Headers;
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * The dead letter for an invalid row. It can always be sent: its topic and time are legal, and
+ * what would make it larger than {@code max.record.bytes} or its topic's limit is left out, the payload first.
+ *
+ * @param keySchema the key column's, null without a key
+ * @param key       the event's key; null when it has none, or one so large that it would not leave room for the rest
+ * @param value     the row as one JSON text
+ * @param headers   all headers of the record
+ * @param complete  whether the value holds every column
+ */
+public record DeadLetterRecord(
+        String topic,
+        @Nullable Schema keySchema,
+        @Nullable Object key,
+        String value,
+        Headers headers,
+        @Nullable Long timestamp,
+        boolean complete) {
+
+    /** Appended to the name of an omitted column, for the member that holds its size. */
+    public static final String OMITTED = "_omitted_bytes";
+
+    /** The key and the id may each take a quarter of the size limit. */
+    private static final int SHARE = 4;
+
+    /** Omitting a shorter value would not make the dead letter smaller. */
+    public static final int ALWAYS_KEPT_BYTES = 64;
+
+    private static final int LONGEST_ID_IN_MESSAGE = 64;
+
+    static DeadLetterRecord of(Verdict.DeadLetter letter, Settings settings, TopicCatalog catalog, long now) {
+        RecordLimits limits = RecordLimits.of(settings, settings.deadLetterTopic(), catalog);
+        int maxBytes = limits.maxBytes();
+        OutboxEvent event = letter.event();
+        Object key = event.key();
+        Schema keySchema = event.table().key().schema();
+        if (key == null || EventRules.isBlank(key) || RecordSize.of(key) > share(maxBytes)) {
+            // A compacted topic rejects a record without a key, and would keep only one of those that share a key.
+            key = limits.ofTopic().compacted() ? UUID.randomUUID().toString() : null;
+            keySchema = key == null ? null : Schema.STRING_SCHEMA;
+        }
+        Headers headers = new BrokerMessages(settings.broker()).letterHeaders(headers(letter, maxBytes));
+        long taken = RecordSize.of(headers) + RecordSize.of(key);
+        Map<String, String> members = members(event, maxBytes - taken);
+        return new DeadLetterRecord(
+                limits.topic(),
+                keySchema,
+                key,
+                render(members),
+                headers,
+                RecordTime.safe(event, now, limits.ofTopic()),
+                members.size() == event.table().all().size());
+    }
+
+    public <R extends ConnectRecord<R>> R replace(R change) {
+        return change.newRecord(topic, null, keySchema, key, EventHeader.TEXT, value, timestamp, headers);
+    }
+
+    private static long share(int maxBytes) {
+        return Math.max(maxBytes / SHARE, ALWAYS_KEPT_BYTES);
+    }
+
+    /** One sentence on what is wrong with which row. Names no value but the id, which is cut when it is long. */
+    public static String message(Verdict.DeadLetter letter) {
+        String id = String.valueOf(letter.event().id());
+        return letter.reason() + ": row "
+                + (id.length() > LONGEST_ID_IN_MESSAGE ? id.substring(0, LONGEST_ID_IN_MESSAGE) + "..." : id)
+                + (letter.event().isMessage()
+                        ? " in a logical message"
+                        : " of table " + letter.event().source().tableOrUnknown())
+                + letter.column().map(column -> ", column " + column).orElse("") + ": " + letter.why() + ". "
+                + letter.reason().remedy;
+    }
+
+    private static Headers headers(Verdict.DeadLetter letter, int maxBytes) {
+        OutboxEvent event = letter.event();
+        SourcePosition source = event.source();
+        Headers headers = new ConnectHeaders();
+        Object id = event.id();
+        if (id != null && RecordSize.of(id) <= share(maxBytes)) {
+            headers.add(HeaderNames.ID, id, event.headerSchema(event.table().id()));
+        }
+        headers.addString(HeaderNames.ERROR_REASON, letter.reason().name());
+        headers.addString(HeaderNames.ERROR_MESSAGE, message(letter));
+        letter.column().ifPresent(column -> headers.addString(HeaderNames.ERROR_COLUMN, column));
+        source.lsn().ifPresent(lsn -> headers.addString(HeaderNames.SOURCE_LSN, lsn));
+        event.binlog().ifPresent(position -> headers.addString(HeaderNames.SOURCE_BINLOG, position.toString()));
+        source.transaction().ifPresent(transaction -> headers.addString(HeaderNames.SOURCE_TX, transaction));
+        return headers;
+    }
+
+    private static Map<String, String> members(OutboxEvent event, long maxBytes) {
+        Map<String, String> members = new LinkedHashMap<>();
+        for (Column column : event.table().all()) {
+            // A value that exceeds the limit by itself may be huge, so it is never serialized.
+            if (RecordSize.of(column.of(event.row())) > Math.max(maxBytes, ALWAYS_KEPT_BYTES)) {
+                leaveOut(members, event, column);
+            } else {
+                members.put(column.name(), JsonText.of(column.of(event.row())));
+            }
+        }
+        Comparator<Column> payloadFirst = Comparator.comparing(
+                column -> !column.name().equals(event.table().payload().name()));
+        List<Column> candidates = event.table().all().stream()
+                .sorted(payloadFirst.thenComparing(
+                        Comparator.comparingLong((Column column) -> RecordSize.of(column.of(event.row())))
+                                .reversed()))
+                .toList();
+        for (Column column : candidates) {
+            if (RecordSize.of(render(members)) <= maxBytes) {
+                break;
+            }
+            if (RecordSize.of(column.of(event.row())) > ALWAYS_KEPT_BYTES) {
+                leaveOut(members, event, column);
+            }
+        }
+        return members;
+    }
+
+    private static void leaveOut(Map<String, String> members, OutboxEvent event, Column column) {
+        members.put(column.name(), JsonText.of(null));
+        members.put(column.name() + OMITTED, JsonText.of(RecordSize.of(column.of(event.row()))));
+    }
+
+    private static String render(Map<String, String> members) {
+        return members.entrySet().stream()
+                .map(member -> JsonText.of(member.getKey()) + ":" + member.getValue())
+                .collect(Collectors.joining(",", "{", "}"));
+    }
+}

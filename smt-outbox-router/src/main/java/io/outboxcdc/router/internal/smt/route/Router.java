@@ -1,0 +1,65 @@
+package io.outboxcdc.router.internal.smt.route;
+
+import io.outboxcdc.router.internal.smt.config.RouterOption;
+import io.outboxcdc.router.internal.smt.config.Settings;
+import io.outboxcdc.router.internal.smt.decode.Change;
+import io.outboxcdc.router.internal.smt.decode.ChangeReader;
+import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
+import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.errors.DataException;
+
+import java.time.Clock;
+
+/** The routing core: a change record in, a verdict out. It sends and stores nothing, and asks only its two catalogs. Thread-safe. */
+public final class Router {
+
+    private final Settings settings;
+    private final Clock clock;
+    private final TopicCatalog topics;
+    private final ChangeReader reader;
+    private final EventRules rules;
+    private final BrokerMessages broker;
+
+    public Router(Settings settings, Clock clock, SourceCatalog source, TopicCatalog topics) {
+        this.settings = settings;
+        this.clock = clock;
+        this.topics = topics;
+        reader = new ChangeReader(settings, source);
+        rules = new EventRules(settings, clock, topics);
+        broker = new BrokerMessages(settings.broker());
+    }
+
+    /** @throws DataException if the record looks like a change of the outbox and cannot be read as one */
+    public Verdict decide(ConnectRecord<?> record) {
+        Change change = reader.read(record);
+        if (change instanceof OutboxEvent event) {
+            return decide(event);
+        }
+        if (change instanceof Change.Refused refused) {
+            return new Verdict.DeadLetter(refused);
+        }
+        return change instanceof Change.OfOutbox other ? new Verdict.Drop(other) : new Verdict.PassThrough();
+    }
+
+    /** Even a bug in the rules produces a dead letter, so that one row cannot block later ones. */
+    public Verdict decide(OutboxEvent event) {
+        try {
+            return broker.adapt(event, rules.evaluate(event));
+        } catch (RuntimeException | StackOverflowError e) {
+            return new Verdict.DeadLetter(Change.Refused.unexpected(event, e));
+        }
+    }
+
+    /** @throws DataException if the dead letter would omit data that exists nowhere else */
+    public DeadLetterRecord deadLetter(Verdict.DeadLetter verdict) {
+        DeadLetterRecord letter = DeadLetterRecord.of(verdict, settings, topics, clock.millis());
+        if (verdict.event().isMessage() && !letter.complete()) {
+            throw new DataException(DeadLetterRecord.message(verdict)
+                    + " This logical message is too large for a dead letter and is not stored in a table. Raise "
+                    + RouterOption.MAX_BYTES.key + " and the producer, topic and broker limits.");
+        }
+        return letter;
+    }
+}

@@ -1,0 +1,24 @@
+package io.outboxcdc.router.internal.smt.topic;
+
+import java.util.Set;
+
+/** What the router knows about the cluster's topics. By default it knows nothing, as under the stock connector. */
+public interface TopicCatalog {
+
+    TopicCatalog UNKNOWN = new TopicCatalog() {};
+
+    /** The topics known to exist. Returns the same object until the list is read again. */
+    default Set<String> names() {
+        return Set.of();
+    }
+
+    /** The recent limits of a topic; cheap enough to call for every record. */
+    default TopicLimits limits(String topic) {
+        return TopicLimits.UNKNOWN;
+    }
+
+    /** The limits as of now, so that no row is rejected for a limit that was just raised. */
+    default TopicLimits freshLimits(String topic) {
+        return limits(topic);
+    }
+}

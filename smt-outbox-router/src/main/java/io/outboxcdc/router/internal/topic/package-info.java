@@ -1,5 +1,0 @@
-/** SMT: maps aggregate types to topics that Kafka accepts. Internal: may change in any release. */
-@NullMarked
-package io.outboxcdc.router.internal.topic;
-
-import org.jspecify.annotations.NullMarked;

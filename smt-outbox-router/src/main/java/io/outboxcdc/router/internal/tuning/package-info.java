@@ -1,5 +1,0 @@
-/** Connector: removes per-event bookkeeping from Debezium and Connect. Nothing here changes a record or an offset. */
-@NullMarked
-package io.outboxcdc.router.internal.tuning;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,60 @@
+package io.outboxcdc.router.internal.upstream;
+
+import java.util.List;
+
+/** The private fields of Debezium and its JDBC driver. Only those of the binlog guard affect delivery; the others save time. */
+public enum DebeziumField implements PrivateField {
+    // Batches are limited by the size of their rows, which is cheaper and closer to what Kafka receives.
+    EVENT_DISPATCHER("io.debezium.pipeline.ChangeEventSourceCoordinator", "eventDispatcher"),
+    EVENT_CREATOR("io.debezium.pipeline.EventDispatcher", "changeEventCreator"),
+
+    // The gauges of the last event are sampled, because each refresh formats text.
+    STREAMING_METRICS("io.debezium.pipeline.ChangeEventSourceCoordinator", "streamingMetrics"),
+    EVENT_METER("io.debezium.pipeline.metrics.PipelineMetrics", "commonEventMeter"),
+    EVENT_METADATA("io.debezium.pipeline.meters.CommonEventMeter", "metadataProvider"),
+    STREAMING_METER("io.debezium.pipeline.metrics.DefaultStreamingChangeEventSourceMetrics", "streamingMeter"),
+    STREAMING_METADATA("io.debezium.pipeline.meters.StreamingMeter", "metadataProvider"),
+
+    // A poll wakes at the first record. The queue's own poll waits for a full batch.
+    QUEUE("io.debezium.pipeline.EventDispatcher", "queue"),
+    QUEUE_LOCK("io.debezium.connector.base.ChangeEventQueue", "lock"),
+    QUEUE_HAS_BATCH("io.debezium.connector.base.ChangeEventQueue", "isFull"),
+    QUEUE_BATCH_SIZE("io.debezium.connector.base.ChangeEventQueue", "maxBatchSize"),
+
+    // The reader waits on its socket instead of sleeping. Debezium 3.2 has no getter for the streaming source.
+    STREAMING_SOURCE("io.debezium.pipeline.ChangeEventSourceCoordinator", "streamingSource"),
+    REPLICATION_CONNECTION(
+            "io.debezium.connector.postgresql.PostgresStreamingChangeEventSource", "replicationConnection"),
+    IDLE_PAUSE("io.debezium.connector.postgresql.PostgresStreamingChangeEventSource", "pauseNoMessage"),
+    PG_STREAM("org.postgresql.core.QueryExecutorBase", "pgStream"),
+    PG_INPUT("org.postgresql.core.PGStream", "pgInput"),
+    PG_NEXT_PROBE("org.postgresql.core.PGStream", "nextStreamAvailableCheckTime"),
+
+    // The binlog guard watches the client's reconnects, and closes the queue after a failure. It needs Debezium 3.3.
+    BINLOG_CLIENT("io.debezium.connector.binlog.BinlogStreamingChangeEventSource", "client"),
+    QUEUE_PROVIDER("io.debezium.connector.base.ChangeEventQueue", "queue"),
+
+    // The binlog guard's path to its task. Only lambdas refer to Debezium's task; this one captures nothing else.
+    LOGGING_CONTEXT("io.debezium.connector.base.ChangeEventQueue", "loggingContextSupplier"),
+    LOGGING_CONTEXT_TASK("", "arg$1");
+
+    private final String owner;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+    private final List<String> names;
+
+    DebeziumField(String owner, String... names) {
+        this.owner = owner;
+        this.names = List.of(names);
+    }
+
+    @Override
+    public String owner() {
+        return owner;
+    }
+
+    @Override
+    public List<String> names() {
+        return names;
+    }
+}

@@ -1,0 +1,39 @@
+package io.outboxcdc.router.internal.upstream;
+
+import java.lang.reflect.Field;
+import java.util.List;
+
+/** A field for which its class has no accessor. */
+public sealed interface PrivateField permits ConnectField, DebeziumField {
+
+    /** The name of a class that has the field. */
+    String owner();
+
+    /** The field's name, or its names in different versions. */
+    List<String> names();
+
+    default Field in(Class<?> owner) throws NoSuchFieldException {
+        for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                if (names().contains(field.getName())) {
+                    field.setAccessible(true);
+                    return field;
+                }
+            }
+        }
+        throw new NoSuchFieldException(owner.getName() + "." + names().get(0));
+    }
+
+    /** @throws IllegalStateException if the field is null */
+    default Object of(Object owner) throws ReflectiveOperationException {
+        Object value = in(owner.getClass()).get(owner);
+        if (value == null) {
+            throw new IllegalStateException(names().get(0) + " is not set");
+        }
+        return value;
+    }
+
+    default void set(Object owner, Object value) throws ReflectiveOperationException {
+        in(owner.getClass()).set(owner, value);
+    }
+}

@@ -1,5 +1,0 @@
-/** SMT: validates the options, alone and together, and parses them. Internal: may change in any release. */
-@NullMarked
-package io.outboxcdc.router.internal.validate;
-
-import org.jspecify.annotations.NullMarked;

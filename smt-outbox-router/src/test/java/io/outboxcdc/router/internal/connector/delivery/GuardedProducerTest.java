@@ -1,0 +1,109 @@
+package io.outboxcdc.router.internal.connector.delivery;
+
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.router.internal.smt.topic.TopicLimits;
+import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.clients.producer.MockProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Test;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class GuardedProducerTest {
+
+    private final MockProducer<byte[], byte[]> kafka =
+            new MockProducer<>(false, null, new ByteArraySerializer(), new ByteArraySerializer());
+    private final GuardedProducer guarded = new GuardedProducer(
+            kafka,
+            new PendingWrites(),
+            new BatchLimit(16_384, TopicCatalog.UNKNOWN),
+            PartitionGrouping.never(),
+            Optional.empty());
+    private final Producer<byte[], byte[]> producer = guarded.proxy(() -> {});
+    private final List<Exception> completions = new ArrayList<>();
+
+    @Test
+    void aRejectionNamesTopicAndEvent() {
+        assertThat(send()).isNotDone();
+
+        kafka.errorNext(new RecordTooLargeException("too large"));
+
+        assertThat(completions.get(0))
+                .hasMessageContainingAll("outbox.event.order", "e-17?", "RecordTooLargeException");
+    }
+
+    @Test
+    void recordsAbortedByAStallAreNeverReportedAsComplete() {
+        Future<RecordMetadata> aborted = send();
+        DeliveryException stall = new DeliveryException(TaskCode.TOPIC_STALLED, "stalled");
+
+        guarded.fail(stall);
+        kafka.errorNext(new KafkaException("closed forcefully"));
+
+        assertThat(aborted).isDone();
+        assertThat(completions).isEmpty();
+        assertThatThrownBy(() -> send().get()).isSameAs(stall);
+    }
+
+    @Test
+    void theLimitOfTheOffsetsTopicIsNotRead() {
+        List<String> read = new ArrayList<>();
+        TopicCatalog catalog = new TopicCatalog() {
+            @Override
+            public TopicLimits limits(String topic) {
+                read.add(topic);
+                return TopicLimits.UNKNOWN;
+            }
+        };
+        Producer<byte[], byte[]> transactional = new GuardedProducer(
+                        kafka,
+                        new PendingWrites(),
+                        new BatchLimit(16_384, catalog),
+                        PartitionGrouping.never(),
+                        Optional.of("offsets"))
+                .proxy(() -> {});
+
+        for (String topic : List.of("events", "offsets")) {
+            assertThat(transactional.send(new ProducerRecord<>(topic, new byte[1]), (metadata, error) -> {}))
+                    .isNotDone();
+        }
+
+        assertThat(read).containsExactly("events");
+    }
+
+    @Test
+    void aMethodThatTheGuardDoesNotKnowCannotOvertakeARecord() {
+        Producer<byte[], byte[]> transactional = new GuardedProducer(
+                        kafka,
+                        new PendingWrites(),
+                        new BatchLimit(16_384, TopicCatalog.UNKNOWN),
+                        PartitionGrouping.never(),
+                        Optional.of("offsets"))
+                .proxy(() -> {});
+        Future<RecordMetadata> earlier = send();
+
+        // Connect does not call this overload.
+        assertThat(transactional.send(new ProducerRecord<>("events", new byte[1])))
+                .isNotDone();
+
+        assertThat(earlier).isDone();
+    }
+
+    private Future<RecordMetadata> send() {
+        ProducerRecord<byte[], byte[]> record = new ProducerRecord<>("outbox.event.order", new byte[1]);
+        record.headers().add("id", "e-17\n".getBytes(StandardCharsets.UTF_8));
+        return producer.send(record, (metadata, error) -> completions.add(error));
+    }
+}

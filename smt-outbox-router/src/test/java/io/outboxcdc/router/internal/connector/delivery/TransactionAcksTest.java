@@ -1,0 +1,178 @@
+package io.outboxcdc.router.internal.connector.delivery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.router.internal.connector.acks.AcksLabel;
+import io.outboxcdc.router.internal.connector.acks.Logs;
+import io.outboxcdc.router.internal.connector.acks.LossDetector;
+import io.outboxcdc.router.internal.connector.acks.TopicMarks;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.MockProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Acts as a Kafka with one partition per topic, which acknowledges only at a flush. */
+class TransactionAcksTest extends MockProducer<byte[], byte[]> implements Logs {
+
+    private final Map<String, Long> logEnds = new HashMap<>();
+    private final Map<String, Long> ownEnds = new HashMap<>();
+    private final Set<String> inTransaction = new HashSet<>();
+    private final List<Runnable> unacknowledged = new ArrayList<>();
+    private final List<byte[]> offsets = new ArrayList<>();
+    private final LossDetector detector = new LossDetector(this);
+    private final GuardedProducer guarded = new GuardedProducer(
+            this,
+            new PendingWrites(),
+            new BatchLimit(16_384, TopicCatalog.UNKNOWN),
+            PartitionGrouping.never(),
+            Optional.of("offsets"));
+    private final Producer<byte[], byte[]> producer = guarded.proxy(() -> {});
+
+    @BeforeEach
+    void start() {
+        guarded.reportTo(detector);
+        writeReceipt();
+    }
+
+    @Test
+    void receiptAndOffsetTogetherEndAtEveryCommitMarker() throws IOException {
+        Random random = new Random(1);
+        for (int round = 0; round < 500; round++) {
+            if (random.nextInt(4) == 0) {
+                // Another producer writes.
+                logEnds.merge("t" + random.nextInt(30), 3L, Long::sum);
+            }
+            if (random.nextInt(20) == 0) {
+                writeReceipt();
+            }
+            String label = commit(random.ints(1 + random.nextInt(9), 0, 30)
+                    .mapToObj(n -> "t" + n)
+                    .toArray(String[]::new));
+
+            Map<String, Long> known = new HashMap<>();
+            AcksLabel.merge(detector.label().receipt(), label)
+                    .forEach((topic, marks) ->
+                            known.put(topic, marks.partitions().get(0).reached()));
+            assertThat(known).isEqualTo(ownEnds);
+        }
+    }
+
+    @Test
+    void theOnlyProducerOfItsPartitionsWritesOneOffsetPerTransaction() throws IOException {
+        commit("a", "b");
+        offsets.clear();
+
+        commit("a", "a", "b");
+        writeReceipt();
+
+        assertThat(commit("heartbeat")).isEmpty();
+        assertThat(commit("b")).isEqualTo("b id 0:6");
+        assertThat(offsets).hasSize(3);
+    }
+
+    @Test
+    void aLabelOfARecreatedTopicOrInAnotherFormatIsIgnored() throws IOException {
+        commit("a");
+        Map<String, TopicMarks> receipt = detector.marks();
+
+        assertThat(AcksLabel.merge(receipt, "a other 0:99")).isEqualTo(receipt);
+        assertThat(AcksLabel.merge(receipt, "a id 0:x,?")).isEqualTo(receipt);
+    }
+
+    private void writeReceipt() {
+        detector.check();
+        detector.labelWith(new AcksLabel(topic -> !topic.equals("heartbeat"), detector.marks()));
+    }
+
+    /** Returns the label of the stored offset. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the commit flushes
+    private String commit(String... topics) throws IOException {
+        for (String topic : topics) {
+            producer.send(new ProducerRecord<>(topic, new byte[1]), (metadata, error) -> {});
+        }
+        producer.send(new ProducerRecord<>("offsets", "{\"lsn\":7}".getBytes(UTF_8)), (metadata, error) -> {});
+        producer.commitTransaction();
+        JsonNode stored = new ObjectMapper().readTree(offsets.get(offsets.size() - 1));
+        assertThat(stored.path("lsn").asInt()).isEqualTo(7);
+        return stored.path(AcksLabel.NAME).asText();
+    }
+
+    @Override
+    public synchronized Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+        if (record.topic().equals("offsets")) {
+            offsets.add(record.value());
+        } else {
+            inTransaction.add(record.topic());
+        }
+        RecordMetadata metadata = new RecordMetadata(
+                new TopicPartition(record.topic(), 0), logEnds.merge(record.topic(), 1L, Long::sum) - 1, 0, 0, 0, 0);
+        unacknowledged.add(() -> callback.onCompletion(metadata, null));
+        return CompletableFuture.completedFuture(metadata);
+    }
+
+    @Override
+    public synchronized void flush() {
+        unacknowledged.forEach(Runnable::run);
+        unacknowledged.clear();
+    }
+
+    @Override
+    public void commitTransaction() {
+        assertThat(unacknowledged).isEmpty();
+        inTransaction.forEach(topic -> ownEnds.put(topic, logEnds.merge(topic, 1L, Long::sum)));
+        inTransaction.clear();
+    }
+
+    @Override
+    public Optional<String> clusterId(Duration timeout) {
+        return Optional.of("cluster");
+    }
+
+    @Override
+    public Map<String, Optional<String>> topicIds(Set<String> topics, Duration timeout) {
+        return topics.stream().collect(Collectors.toMap(topic -> topic, topic -> Optional.of("id")));
+    }
+
+    @Override
+    public Map<TopicPartition, End> ends(Set<TopicPartition> partitions, Duration timeout) {
+        return partitions.stream()
+                .collect(Collectors.toMap(each -> each, each -> new End(logEnds.get(each.topic()), 0)));
+    }
+
+    @Override
+    public Map<TopicPartition, Long> confirmedEnds(Set<TopicPartition> partitions, Duration timeout) {
+        return Map.of();
+    }
+
+    @Override
+    public Optional<Long> start(TopicPartition partition, Duration timeout) {
+        return Optional.of(0L);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> surviving(Map<TopicPartition, End> earlier, Duration timeout) {
+        throw new AssertionError("No leader has changed.");
+    }
+}

@@ -1,0 +1,88 @@
+package io.outboxcdc.router.internal.connector.tuning;
+
+import io.debezium.connector.base.ChangeEventQueueMetrics;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class BacklogPacerTest {
+
+    private long now = 1_000_000;
+    private int queued;
+    private long queuedBytes;
+
+    private final BacklogPacer pacer = new BacklogPacer(
+            new ChangeEventQueueMetrics() {
+                @Override
+                public int totalCapacity() {
+                    return 32_000;
+                }
+
+                @Override
+                public int remainingCapacity() {
+                    return totalCapacity() - queued;
+                }
+
+                @Override
+                public long maxQueueSizeInBytes() {
+                    return 4_000_000;
+                }
+
+                @Override
+                public long currentQueueSizeInBytes() {
+                    return queuedBytes;
+                }
+            },
+            8000,
+            () -> now);
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "fresh events,                 50,   500,   100,  10",
+        "a slow stream that looks old, 60000, 10,   100,  10",
+        "a backlog,                    60000, 100,  100, 200",
+        "a nearly full batch,          60000, 1000, 100,  60",
+        "a nearly full queue,          60000, 100, 10000, 30"
+    })
+    void theNextPollWaitsOnlyWhileABacklogFillsTheQueue(
+            String name, long age, int eventsPerStep, int eventBytes, long expectedMillis) {
+        poll(age);
+        long start = now;
+
+        do {
+            now += 10;
+            queued += eventsPerStep;
+            queuedBytes += (long) eventsPerStep * eventBytes;
+        } while (pacer.shouldWait());
+
+        assertThat(now - start).as(name).isEqualTo(expectedMillis);
+    }
+
+    @Test
+    void theEndOfABacklogIsNotHeldBack() {
+        poll(60_000);
+        queued = 1000;
+
+        assertThat(pacer.shouldWait()).isTrue();
+        assertThat(pacer.shouldWait()).isFalse();
+    }
+
+    @Test
+    void aBurstAfterAnEmptyPollIsNotHeldBack() {
+        poll(60_000);
+        pacer.polled(List.of());
+        queued = 1000;
+
+        assertThat(pacer.shouldWait()).isFalse();
+    }
+
+    private void poll(long age) {
+        pacer.polled(List.of(new SourceRecord(Map.of(), Map.of("ts_usec", (now - age) * 1000), "topic", null, null)));
+    }
+}
