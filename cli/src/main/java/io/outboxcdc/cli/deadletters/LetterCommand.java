@@ -84,7 +84,8 @@ abstract class LetterCommand implements Callable<Integer> {
             output.say("The connector has no dead-letter topic. To read a former one, pass --dead-letter-topic.");
             return output.finish("nothing-to-do", 0);
         }
-        try (Connection connection = address.connect()) {
+        boolean changesData = command.findOption("--yes") != null;
+try (Connection connection = changesData ? address.connectWithOwnSession() : address.connect()) {
             List<MappedTable> selected = tables(outbox, connection);
             KafkaClients.check(client);
             try (TopicScanner scanner = new TopicScanner(client)) {

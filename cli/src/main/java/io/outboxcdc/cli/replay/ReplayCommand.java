@@ -107,7 +107,7 @@ public final class ReplayCommand implements Callable<Integer> {
         Optional<Properties> client = kafka.areGiven() ? Optional.of(kafka.client()) : Optional.empty();
         EventTopics topics =
                 client.flatMap(given -> outbox.connector()).map(EventTopics::of).orElseGet(EventTopics::shipped);
-        try (Connection connection = address.connect();
+        try (Connection connection = address.connectWithOwnSession();
                 Arrivals arrivals = new Arrivals(connection, outbox, topics, client, output::say)) {
             return run(new Replay(connection, outbox, outbox.selected(connection), marker), arrivals);
         } catch (SQLException e) {

@@ -94,7 +94,7 @@ final class SlotArguments {
                 reader.map(each -> connector.get().pipeline())
                         .filter(pipeline -> !pipeline.routers().isEmpty()),
                 tableNames);
-        try (Connection connection = address.connect()) {
+        try (Connection connection = address.connectWithOwnSession()) {
             SlotChange change = new SlotChange(connection, address, slot, tables, this::reader);
             SlotChange.Plan plan = change.plan(reader, request);
             SlotReport report = new SlotReport(output.text(), slot, reader.isEmpty() && change.usesDebeziumServer());

@@ -151,7 +151,7 @@ class ConnectionInputIT extends EachPostgresVersion {
     @ValueSource(strings = {"transaction", "session"})
     @RequiresProgram("pgbouncer")
     @Tag("ci")
-    void theRelayRefusesOnlyATransactionPooler(String mode) throws Exception {
+    void theRelayAndTheRepairsRefuseOnlyATransactionPooler(String mode) throws Exception {
         database.apply();
         int port = freePort();
         String url = "jdbc:postgresql://127.0.0.1:" + port + "/" + database.name();
@@ -162,6 +162,11 @@ class ConnectionInputIT extends EachPostgresVersion {
                     .until(() -> !sessionState(url).isEmpty());
             String before = sessionState(url);
             Database relay = new Database(url, "postgres", "", TableName.OUTBOX);
+
+            StringWriter output = new StringWriter();
+            int replay = Outboxctl.run(Map.of("JDBC_URL", url + "?user=postgres"), new PrintWriter(output), new PrintWriter(output), "replay", "--since=1h", "--dry-run");
+            assertThat(output.toString().contains("pool_mode=session")).as(output.toString()).isEqualTo(mode.equals("transaction"));
+            assertThat(replay == 1).isEqualTo(mode.equals("transaction"));
 
             if (mode.equals("session")) {
                 relay.connect().close();

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.audit;
 
+import io.outboxcdc.sql.internal.Poolers;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.AuditFindingsTable;
 import io.outboxcdc.operations.checkpoint.LogLoss;
@@ -49,9 +50,8 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
 
     /** Lifts the timeouts for a whole session, unless a pooler would hand that session to other clients. */
     static void configure(Connection connection) throws SQLException {
-        int announced = connection.unwrap(PGConnection.class).getBackendPID();
-        if (Sql.isTrue(connection, "pg_backend_pid() = ?", announced)) {
-            Sql.texts(connection, LIFT_TIMEOUTS, false);
+        if (!Poolers.adapt(connection)) {
+Sql.texts(connection, LIFT_TIMEOUTS, false);
         }
     }
 

@@ -26,7 +26,7 @@ public final class RecoverySession {
 
     /** Opens a connection that fails if the server does not answer a statement in time. */
     public static Connection open(DatabaseAddress address, Duration timeout) throws SQLException {
-        return configureOrClose(address.connect(), timeout);
+        return configureOrClose(address.connectWithOwnSession(), timeout);
     }
 
     static Connection openReplication(DatabaseAddress address, Duration timeout) throws SQLException {

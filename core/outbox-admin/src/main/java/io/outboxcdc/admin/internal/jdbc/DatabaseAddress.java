@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.jdbc;
 
+import io.outboxcdc.sql.internal.Poolers;
 import io.outboxcdc.admin.connect.Poll;
 import io.outboxcdc.service.PostgresUrl;
 
@@ -34,6 +35,18 @@ public record DatabaseAddress(PostgresUrl url) {
 
     public Connection connect() throws SQLException {
         return connect(Map.of());
+    }
+
+    /** Connects for a command that keeps locks, settings or temporary tables in its session. It refuses a transaction pooler. */
+    public Connection connectWithOwnSession() throws SQLException {
+        Connection connection = connect();
+        try {
+            Poolers.requireOwnSession(connection, this::connect);
+            return connection;
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
+        }
     }
 
     public Connection connect(Map<String, String> defaults) throws SQLException {
