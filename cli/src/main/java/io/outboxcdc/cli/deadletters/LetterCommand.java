@@ -85,7 +85,7 @@ abstract class LetterCommand implements Callable<Integer> {
             return output.finish("nothing-to-do", 0);
         }
         boolean changesData = command.findOption("--yes") != null;
-try (Connection connection = changesData ? address.connectWithOwnSession() : address.connect()) {
+        try (Connection connection = changesData ? address.connectWithOwnSession() : address.connect()) {
             List<MappedTable> selected = tables(outbox, connection);
             KafkaClients.check(client);
             try (TopicScanner scanner = new TopicScanner(client)) {

@@ -127,8 +127,10 @@ final class PublicSurface {
 
     /** Codes are string literals, in the sources that use the checks' package. */
     private void addFindingCodes(Path home) throws IOException {
-        try (Stream<Path> modules = Stream.concat(Files.list(home), Files.list(home.resolve("core")))) {
-            for (Path sources : modules.map(module -> module.resolve("src/main/java"))
+        try (Stream<Path> top = Files.list(home);
+                Stream<Path> core = Files.list(home.resolve("core"))) {
+            for (Path sources : Stream.concat(top, core)
+                    .map(module -> module.resolve("src/main/java"))
                     .filter(Files::isDirectory)
                     .toList()) {
                 for (File source : FileUtils.listFiles(sources.toFile(), new String[] {"java"}, true)) {

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 
 import static io.outboxcdc.it.faults.KafkaContinuityMatrixIT.awaitLeader;
-import static io.outboxcdc.it.faults.KafkaContinuityMatrixIT.create;
 import static io.outboxcdc.it.faults.KafkaIncident.TOPIC;
 import static io.outboxcdc.it.faults.OffsetCollection.SOON;
 import static org.awaitility.Awaitility.await;
@@ -33,7 +32,7 @@ class IsolatedLeaderIT {
                 await().atMost(SOON)
                         .until(() -> admin.describeCluster().nodes().get().size() == 2);
             }
-            create(incident, new NewTopic(TOPIC, Map.of(0, List.of(2, 1))));
+            KafkaContinuityMatrixIT.create(incident, new NewTopic(TOPIC, Map.of(0, List.of(2, 1))));
             awaitLeader(incident, 2);
             incident.deliver(5);
             awaitCheckedReceipt(incident);

@@ -164,8 +164,16 @@ class ConnectionInputIT extends EachPostgresVersion {
             Database relay = new Database(url, "postgres", "", TableName.OUTBOX);
 
             StringWriter output = new StringWriter();
-            int replay = Outboxctl.run(Map.of("JDBC_URL", url + "?user=postgres"), new PrintWriter(output), new PrintWriter(output), "replay", "--since=1h", "--dry-run");
-            assertThat(output.toString().contains("pool_mode=session")).as(output.toString()).isEqualTo(mode.equals("transaction"));
+            int replay = Outboxctl.run(
+                    Map.of("JDBC_URL", url + "?user=postgres"),
+                    new PrintWriter(output),
+                    new PrintWriter(output),
+                    "replay",
+                    "--since=1h",
+                    "--dry-run");
+            assertThat(output.toString().contains("pool_mode=session"))
+                    .as(output.toString())
+                    .isEqualTo(mode.equals("transaction"));
             assertThat(replay == 1).isEqualTo(mode.equals("transaction"));
 
             if (mode.equals("session")) {

@@ -96,10 +96,8 @@ record PipelineRows(View view) {
                 rates.stream().filter(point -> point.millis() >= since).toList();
         return lag.seconds()
                 / 1000
-                * during.stream()
-                        .mapToLong(Point::value)
-                        .average()
-                        .orElse(rates.get(rates.size() - 1).value());
+                * during.stream().mapToLong(Point::value).average().orElse((double)
+                        rates.get(rates.size() - 1).value());
     }
 
     private void sum(Metric metric, List<List<String>> labels, ObjectNode row, String name) {

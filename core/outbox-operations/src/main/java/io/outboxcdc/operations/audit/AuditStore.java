@@ -1,11 +1,10 @@
 package io.outboxcdc.operations.audit;
 
-import io.outboxcdc.sql.internal.Poolers;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.AuditFindingsTable;
 import io.outboxcdc.operations.checkpoint.LogLoss;
 import io.outboxcdc.operations.checkpoint.LogPositions;
-import org.postgresql.PGConnection;
+import io.outboxcdc.sql.internal.Poolers;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -51,7 +50,7 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
     /** Lifts the timeouts for a whole session, unless a pooler would hand that session to other clients. */
     static void configure(Connection connection) throws SQLException {
         if (!Poolers.adapt(connection)) {
-Sql.texts(connection, LIFT_TIMEOUTS, false);
+            Sql.texts(connection, LIFT_TIMEOUTS, false);
         }
     }
 

@@ -7,8 +7,8 @@ import io.outboxcdc.operations.checkpoint.AuditEvidence;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.EventTopics;
-
 import io.outboxcdc.sql.internal.Poolers;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -110,10 +110,10 @@ public final class OutboxDatabase implements AutoCloseable {
         }
         OrderSource order = order(tables.stream().anyMatch(OutboxColumns::relayed), commitTimes);
         String scope = Poolers.adapt(connection) ? "LOCAL" : "SESSION";
-connection.setAutoCommit(false);
+        connection.setAutoCommit(false);
         Sql.execute(connection, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY; SET LOCAL jit = off");
-// Rows that a policy hides from this role would look deleted.
-Sql.execute(connection, "SET " + scope + " row_security = off");
+        // Rows that a policy hides from this role would look deleted.
+        Sql.execute(connection, "SET " + scope + " row_security = off");
         // The first query takes the snapshot, so the position comes after every row in it.
         Instant readAt = Instant.parse(
                 text("SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')"));

@@ -24,7 +24,7 @@ public sealed interface PrivateField permits ConnectField, DebeziumField {
         throw new NoSuchFieldException(owner.getName() + "." + names().get(0));
     }
 
-    /** @throws IllegalStateException if the field is null */
+    /** Reads the field, and throws {@link IllegalStateException} if it is null. */
     default Object of(Object owner) throws ReflectiveOperationException {
         Object value = in(owner.getClass()).get(owner);
         if (value == null) {

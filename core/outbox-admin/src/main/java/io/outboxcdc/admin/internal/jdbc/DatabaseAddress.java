@@ -1,8 +1,8 @@
 package io.outboxcdc.admin.internal.jdbc;
 
-import io.outboxcdc.sql.internal.Poolers;
 import io.outboxcdc.admin.connect.Poll;
 import io.outboxcdc.service.PostgresUrl;
+import io.outboxcdc.sql.internal.Poolers;
 
 import java.sql.Connection;
 import java.sql.DriverManager;

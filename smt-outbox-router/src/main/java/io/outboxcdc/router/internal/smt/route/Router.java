@@ -31,7 +31,11 @@ public final class Router {
         broker = new BrokerMessages(settings.broker());
     }
 
-    /** @throws DataException if the record looks like a change of the outbox and cannot be read as one */
+    /**
+     * Reads a record and decides about it.
+     *
+     * @throws DataException if the record looks like a change of the outbox and cannot be read as one
+     */
     public Verdict decide(ConnectRecord<?> record) {
         Change change = reader.read(record);
         if (change instanceof OutboxEvent event) {
@@ -52,7 +56,11 @@ public final class Router {
         }
     }
 
-    /** @throws DataException if the dead letter would omit data that exists nowhere else */
+    /**
+     * Builds the dead letter of a verdict.
+     *
+     * @throws DataException if it would omit data that exists nowhere else
+     */
     public DeadLetterRecord deadLetter(Verdict.DeadLetter verdict) {
         DeadLetterRecord letter = DeadLetterRecord.of(verdict, settings, topics, clock.millis());
         if (verdict.event().isMessage() && !letter.complete()) {
