@@ -11,6 +11,7 @@ data:
   monitor.properties: |
     http.address=0.0.0.0
     state.file=/var/lib/slot-monitor/slot-monitor.state
+    http.token=${env:OUTBOX_MONITOR_TOKEN:-}
     databases=shop
     database.shop.jdbc.url=jdbc:postgresql://${env:OUTBOX_DB_HOST}:${env:OUTBOX_DB_PORT}/${env:OUTBOX_DB_NAME}
     database.shop.user=${env:OUTBOX_MONITOR_USER}
@@ -86,6 +87,12 @@ spec:
                 secretKeyRef:
                   name: outbox-monitor
                   key: password
+            - name: OUTBOX_MONITOR_TOKEN # without it, the page shows no event ids
+              valueFrom:
+                secretKeyRef:
+                  name: outbox-monitor
+                  key: token
+                  optional: true
             - name: OUTBOX_MAINTENANCE_USER
               valueFrom:
                 secretKeyRef:

@@ -69,8 +69,11 @@ class KubernetesApiIT {
 
         JsonNode workloads =
                 get("kafkaconnect/billing-outbox deploy/billing-slot-monitor deploy/billing-slot-recovery");
-        assertThat(workloads.findValues("secretKeyRef")).hasSize(8);
-        for (JsonNode reference : workloads.findValues("secretKeyRef")) {
+        List<JsonNode> required = workloads.findValues("secretKeyRef").stream()
+                .filter(reference -> !reference.path("optional").asBoolean())
+                .toList();
+        assertThat(required).hasSize(8);
+        for (JsonNode reference : required) {
             assertThat(get("secret/" + reference.path("name").asText())
                             .path("data")
                             .fieldNames())

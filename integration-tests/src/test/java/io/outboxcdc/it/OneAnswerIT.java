@@ -120,6 +120,33 @@ class OneAnswerIT extends OperatedPipeline {
     }
 
     @Test
+    void recoveredEventsStayDeliveredAfterAChangedRoute() throws Exception {
+        try (RoutinePipeline routine = start("recovered")) {
+            List<String> events = routine.skip("order", 3);
+            routine.audit();
+            routine.own.run("slot recover").expect(0);
+            routine.audit();
+            routine.kafka.delete(routine.letters());
+
+            routine.reroute("moved");
+            routine.audit();
+
+            assertThat(report(routine, "verify", 0).path("verdict").asText()).isEqualTo("clean");
+            assertThat(report(routine, "find " + events.get(0), 0)
+                            .path("status")
+                            .asText())
+                    .isEqualTo("delivered");
+            assertThat(routine.own
+                            .run("slot recover")
+                            .expect(0)
+                            .json()
+                            .path("action")
+                            .asText())
+                    .isEqualTo("none");
+        }
+    }
+
+    @Test
     void otherProducersTransactionsDoNotDelayTheAudit() throws Exception {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers",

@@ -237,6 +237,7 @@ public final class InitCommand implements Callable<Integer> {
                 Next steps, in that folder:
                 1. Export %8$sDB_HOST, %8$sDB_PORT and %8$sDB_NAME, and three new passwords:
                      %8$sDB_PASSWORD, %8$sMONITOR_PASSWORD, %8$sMAINTENANCE_PASSWORD
+                   To see event ids on the monitor's page, also export a random %8$sMONITOR_TOKEN.
                 2. Ask your DBA to compare %6$s with the server's settings, and to create the roles with those passwords:
                      psql -d DATABASE -f dba.sql%10$s
                 3. Install the schema as the database's owner. A superuser can add --set-passwords instead of running dba.sql.

@@ -283,9 +283,10 @@ class KafkaContinuityMatrixIT {
         }
     }
 
+    /** Asks with a new client each time, because one that has reached an isolated broker keeps getting its stale answer. */
     static void awaitLeader(KafkaIncident incident, int broker) {
-        try (Admin admin = incident.admin()) {
-            await().atMost(SOON).ignoreExceptions().until(() -> {
+        await().atMost(SOON).ignoreExceptions().until(() -> {
+            try (Admin admin = incident.admin()) {
                 Node leader = admin.describeTopics(List.of(TOPIC))
                         .allTopicNames()
                         .get()
@@ -294,8 +295,8 @@ class KafkaContinuityMatrixIT {
                         .get(0)
                         .leader();
                 return leader != null && leader.id() == broker;
-            });
-        }
+            }
+        });
     }
 
     /** With aborted records, which take offsets but are not read. */

@@ -121,6 +121,11 @@ public final class AuditEvidence {
         return sql;
     }
 
+    /** Whether checkpoints vouch for any rows. */
+    public boolean vouches() {
+        return conditions.containsKey(Fact.VERIFIED);
+    }
+
     /** A search of whole topics, which knows where the records after the last checkpoint begin. */
     public Search search() {
         return search;
@@ -151,21 +156,21 @@ public final class AuditEvidence {
         if (!loss.isEmpty()) {
             conditions.put(Fact.LOST_BY_KAFKA, lostRows(connection, pipeline, tables, findings, loss));
         }
-        String repairs = CheckpointQuery.repairs(connection, tables);
-        Function<Row, String> original = row -> "(" + row.xact() + " IN (" + repairs + ")) IS NOT TRUE";
         if (!compared.isEmpty()) {
             search = compared.search();
             conditions.put(
                     Fact.VERIFIED,
-                    row -> VerifiedHistory.covers(compared, row.xact(), row.time()) + " AND " + original.apply(row)
-                            + " AND NOT " + findings.lists(row.id(), "state = 'held'"));
+                    row -> VerifiedHistory.covers(compared, row.xact(), row.time()) + " AND NOT "
+                            + findings.lists(row.id(), "state = 'held'"));
         }
         RoutingHistory routing = RoutingHistory.read(connection, findings, Checkpoints.routing(pipeline, tables));
         conditions.put(Fact.REROUTED, row -> routing.precedes(row.xact()));
+        // A repair reinserts its row to have it delivered under the current routing.
+        String repairs = CheckpointQuery.repairs(connection, tables);
         conditions.put(
                 Fact.REWRITTEN,
-                row -> routing.isSpannedBy(row.xact(), row.time(), MappedTable.clockMargin(tables)) + " AND "
-                        + original.apply(row));
+                row -> routing.isSpannedBy(row.xact(), row.time(), MappedTable.clockMargin(tables)) + " AND ("
+                        + row.xact() + " IN (" + repairs + ")) IS NOT TRUE");
     }
 
     /** The rows that were verified in the lost part of their own topic. Released events count from their release. */

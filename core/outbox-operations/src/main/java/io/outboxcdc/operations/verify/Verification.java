@@ -133,7 +133,16 @@ public final class Verification {
                 options.grace(),
                 progress);
         Unread unread = new Unread(DetachedPartitions.read(database.connection(), rows.tables(), options), unreadable);
-        readRecords(topics, comparison, endsBefore, rows, slots, focus);
+        boolean mayBeFirstEvent = options.eventId().isPresent() && slots == DeliveryState.BEHIND;
+        // After a change of routing, no topic exists until the next event.
+        boolean explained =
+                mayBeFirstEvent || evidence.vouches() || !focus.offsets().isEmpty();
+        if (topics.ends().isEmpty() && rows.rows() > comparison.filtered() && !explained) {
+            throw new CannotVerifyException(
+                    "No topic matches " + options.topics()
+                            + ". Check --topics and --dead-letter-topic, and that the Kafka user has the DESCRIBE and READ ACLs on them.");
+        }
+        readRecords(topics, comparison, endsBefore, rows, focus);
         VerifyResult result = evaluate(topics, comparison, rows, scope, slots, unread, othersFound);
         for (String note : focus.notes()) {
             result = result.withNote(note);
@@ -153,16 +162,8 @@ public final class Verification {
             Comparison comparison,
             Map<TopicPartition, Long> endsBefore,
             RowsRead rows,
-            DeliveryState slots,
             Focus focus)
             throws SQLException {
-        Map<TopicPartition, Long> ends = topics.ends();
-        boolean mayBeFirstEvent = options.eventId().isPresent() && slots == DeliveryState.BEHIND;
-        if (ends.isEmpty() && rows.rows() > comparison.filtered() && !mayBeFirstEvent) {
-            throw new CannotVerifyException(
-                    "No topic matches " + options.topics()
-                            + ". Check --topics and --dead-letter-topic, and that the Kafka user has the DESCRIBE and READ ACLs on them.");
-        }
         boolean uuids = rows.tables().stream().allMatch(MappedTable::hasUuids);
         topics.read(options.readSince(), focus.offsets(), progress, batch -> {
             if (!batch.isEmpty()) {
