@@ -91,7 +91,7 @@ class SlotMonitorResourcesTest {
                 folder.resolve("monitor.properties"), map.getData().get("monitor.properties"));
         Map<String, String> variables = new HashMap<>();
         for (JsonNode variable : Resources.only(RESOURCES, "Deployment").findPath("env")) {
-            variables.put(variable.path("name").asText(), variable.path("value").asText("secret"));
+            variables.put(variable.path("name").asText(), variable.path("value").asText("secret-0123456789"));
         }
 
         Configuration configuration = ConfigurationReader.read(file, variables, AlertRule.names());
