@@ -192,12 +192,14 @@ class RestartPositionsIT extends PipelineTrials {
     }
 
     private static void copyThreeRows(Connection writer) throws SQLException, IOException {
-        String rows = "%s,order,late,Changed,{}\n%s,order,late,Changed,{}\n%s,order,late,Changed,{}\n"
+        // With the volatile default of created_at, COPY would write one WAL record per row.
+        String rows = "%s,order,late,Changed,{},now\n"
+                .repeat(3)
                 .formatted(UUID.randomUUID(), UUID.randomUUID(), UUID.randomUUID());
         writer.unwrap(PGConnection.class)
                 .getCopyAPI()
                 .copyIn(
-                        "COPY outbox (id, aggregate_type, aggregate_id, event_type, payload) FROM STDIN (FORMAT csv)",
+                        "COPY outbox (id, aggregate_type, aggregate_id, event_type, payload, created_at) FROM STDIN (FORMAT csv)",
                         new StringReader(rows));
     }
 

@@ -13,7 +13,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -39,7 +38,7 @@ public record Pages(Supplier<View> view, InstantSource clock, Instant started, D
     @Override
     public Answer at(Request request) throws IOException {
         String path = request.path();
-        Predicate<String> charted = key -> key.equals(request.query().getOrDefault("pipeline", key));
+        Optional<String> pipeline = Optional.ofNullable(request.query().get("pipeline"));
         View now = view.get();
         return switch (path) {
             case "/metrics" -> Answer.metrics(Exposition.of(now.measurements()), request.accept());
@@ -48,7 +47,7 @@ public record Pages(Supplier<View> view, InstantSource clock, Instant started, D
             case "/health/ready" -> Answer.health("ready", String.join("\n", silent(now.readiness())));
             default -> {
                 Optional<ChartRange> range = ChartRange.of(path, DETAIL);
-                yield range.isPresent() ? Answer.ok(JSON, StatusJson.detail(now, range.get(), charted)) : page(path);
+                yield range.isPresent() ? Answer.ok(JSON, StatusJson.detail(now, range.get(), pipeline)) : page(path);
             }
         };
     }

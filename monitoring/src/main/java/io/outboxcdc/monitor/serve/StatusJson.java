@@ -23,7 +23,6 @@ import io.outboxcdc.monitor.alert.Alert;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** The last sample as JSON. The status is a stable API, while the detail is only for the monitor's page. */
 final class StatusJson {
@@ -105,8 +104,13 @@ final class StatusJson {
         }
     }
 
-    /** The page's additional data, with charts for this range and for the pipelines whose keys are {@code charted}. */
-    static String detail(View view, ChartRange range, Predicate<String> charted) {
+    /**
+     * The page's additional data, with charts for this range.
+     *
+     * @param pipeline the key of the one pipeline to chart. Without it, all are charted and ended alerts are omitted, because
+     *     scripts search this text for the names of firing ones
+     */
+    static String detail(View view, ChartRange range, Optional<String> pipeline) {
         ObjectNode detail = JSON.createObjectNode();
         detail.put("time", view.snapshot().time().toEpochMilli());
         Overview overview = new Overview(view);
@@ -147,7 +151,7 @@ final class StatusJson {
                     .ifPresent(facts -> facts.safeWalSize()
                             .ifPresent(safe ->
                                     json.put("wal_limit_bytes", slot.measures().retainedBytes() + safe)));
-            if (!charted.test(slot.expected().pipelineKey())) {
+            if (pipeline.isPresent() && !pipeline.get().equals(slot.expected().pipelineKey())) {
                 continue;
             }
             for (String trend : List.of("lag", "rate")) {
@@ -192,7 +196,7 @@ final class StatusJson {
             overview.pipelines(alert.labels()).forEach(json.putArray("pipelines")::add);
         }
         ArrayNode resolved = detail.putArray("resolved");
-        for (Alert alert : view.resolved()) {
+        for (Alert alert : pipeline.isPresent() ? view.resolved() : List.<Alert>of()) {
             ObjectNode json = resolved.addObject()
                     .put("name", alert.rule().alertName())
                     .put("since", alert.since().toEpochMilli());
