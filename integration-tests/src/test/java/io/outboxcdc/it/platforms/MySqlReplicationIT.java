@@ -28,7 +28,8 @@ class MySqlReplicationIT {
     private int rows;
 
     @Test
-    void theTaskFailsOnlyOnceAnEventIsReplicated(@TempDir Path folder, @TempDir Path sourceFolder) throws Exception {
+    void theTaskRunsOnlyWhileTheOutboxIsNotReplicated(@TempDir Path folder, @TempDir Path sourceFolder)
+            throws Exception {
         try (MySqlPipeline pipeline = new MySqlPipeline(Flavor.MARIADB, folder);
                 MySqlServer source = new MySqlServer(Flavor.MARIADB, sourceFolder)) {
             pipeline.start(JvmProfile.QUICK_START);
@@ -40,6 +41,7 @@ class MySqlReplicationIT {
                     + source.port + ", MASTER_USE_GTID = no; START REPLICA");
             await().until(() -> pipeline.server.sql("SHOW DATABASES").contains("other"));
             pipeline.settings.putAll(Map.of("heartbeat.interval.ms", "500", "connect.keep.alive.interval.ms", "4000"));
+            filter(pipeline, MySqlServer.DATABASE);
             pipeline.deploy();
             ConnectRest connect = pipeline.stack().connect();
 
@@ -51,11 +53,26 @@ class MySqlReplicationIT {
             });
             pipeline.awaitIds(EVENTS, rows - rows / 100);
 
+            filter(pipeline, "");
             source.sql("ALTER TABLE outbox AUTO_INCREMENT = 5000;" + insert(5000, 5001));
 
             ConnectorStatus status = await().atMost(Duration.ofSeconds(45))
                     .until(() -> connect.status("outbox").orElseThrow(), ConnectorStatus::hasFailed);
             assertThat(status.tasks().get(0).trace()).contains("seq 5000 ", "log_slave_updates=ON");
+
+            // Without the filter it does not start, because a row that is deleted at once would go unnoticed.
+            pipeline.server.sql("DELETE FROM outbox");
+            connect.stop("outbox");
+            connect.resume("outbox");
+            await().atMost(Duration.ofSeconds(45))
+                    .untilAsserted(() -> assertThat(
+                                    connect.status("outbox").orElseThrow().tasks())
+                            .anySatisfy(task ->
+                                    assertThat(task.trace()).contains("replicate-ignore-db=" + MySqlServer.DATABASE)));
         }
+    }
+
+    private static void filter(MySqlPipeline pipeline, String ignored) throws Exception {
+        pipeline.server.sql("STOP REPLICA; SET GLOBAL replicate_ignore_db = '" + ignored + "'; START REPLICA");
     }
 }

@@ -45,14 +45,27 @@ record BinlogCoverage(JdbcConnection server) {
     }
 
     /**
-     * Refuses such a server if other servers write its outbox, or if that would go unnoticed.
+     * Refuses such a server unless MariaDB's replication filters keep other servers out of the outbox. Comparing the table with
+     * the binlog is not enough, because it misses a row that is deleted at once. It only notices a filter that is lifted later.
      *
      * @param watched whether the task keeps comparing the table with the binlog
      */
-    void requireLocalWrites(boolean watched) throws SQLException {
+    void requireLocalWrites(Set<String> databases, boolean watched) throws SQLException {
         Map<String, String> variables = variables();
         if (!watched || "ON".equals(variables.get("wsrep_on")) || !"OFF".equals(variables.get("read_only"))) {
             throw refusal("rows that are written on other servers", "Set " + logUpdates(variables) + "=ON");
+        }
+        boolean ignoreCase = !"0".equals(variables.get("lower_case_table_names"));
+        String included = variables.getOrDefault("replicate_do_db", "");
+        for (String database : databases) {
+            boolean replicated = included.isEmpty()
+                    ? !lists(variables.getOrDefault("replicate_ignore_db", ""), database, ignoreCase)
+                    : lists(included, database, ignoreCase);
+            if (replicated) {
+                throw refusal(
+                        "rows that other servers write to database " + database,
+                        "Set " + logUpdates(variables) + "=ON, or on MariaDB replicate-ignore-db=" + database + ",");
+            }
         }
     }
 

@@ -23,6 +23,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
@@ -44,7 +45,8 @@ public final class BinlogGuard {
         JdbcConnection server =
                 config.getBeanRegistry().lookupByName(StandardBeanNames.JDBC_CONNECTION, JdbcConnection.class);
         BinlogCoverage coverage = new BinlogCoverage(server);
-        coverage.require(schema.tableIds().stream().map(TableId::catalog).collect(Collectors.toSet()));
+        Set<String> databases = schema.tableIds().stream().map(TableId::catalog).collect(Collectors.toSet());
+        coverage.require(databases);
         // tableFor returns null for a table that is not captured.
         List<Table> captured = schema.tableIds().stream()
                 .map(schema::tableFor)
@@ -54,6 +56,7 @@ public final class BinlogGuard {
         if (coverage.omitsReplicatedRows()) {
             // Without heartbeats, an idle binlog would never prompt a comparison.
             coverage.requireLocalWrites(
+                    databases,
                     !backlog.isEmpty() && !config.getHeartbeatInterval().isZero());
             backlog.repeat();
         }
