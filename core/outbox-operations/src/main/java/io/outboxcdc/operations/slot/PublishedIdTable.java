@@ -120,14 +120,17 @@ final class PublishedIdTable {
                 .toList();
     }
 
-    /** Removes the records that are not in the destination of their surveyed row. The table of {@link Routes#load} must exist. */
+    /**
+     * Removes the records that are not in the destination of any surveyed row with their id; rows of different tables can share one.
+     * The table of {@link Routes#load} must exist.
+     */
     static void removeCopies(Connection connection) throws SQLException {
+        String rows = "SELECT FROM " + RowSurvey.TABLE
+                + " AS event JOIN route USING (target, aggregate_type) WHERE event.id = seen.id";
         Sql.execute(
                 connection,
-                "DELETE FROM " + TABLE + " AS seen USING " + RowSurvey.TABLE
-                        + " AS event JOIN route USING (target, aggregate_type)"
-                        + " WHERE event.id = seen.id AND delivered AND in_kafka AND NOT "
-                        + Routes.accepts("seen.topic"));
+                "DELETE FROM " + TABLE + " AS seen WHERE delivered AND in_kafka AND EXISTS (" + rows
+                        + ") AND NOT EXISTS (" + rows + " AND " + Routes.accepts("seen.topic") + ")");
     }
 
     /** Creates an empty table if none was loaded, for a replay without access to Kafka. */
