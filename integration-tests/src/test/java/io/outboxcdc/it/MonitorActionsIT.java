@@ -102,8 +102,7 @@ class MonitorActionsIT {
         try (MonitorProcess monitor = monitor("action.restart=on")) {
             watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
 
-            await().atMost(SOON)
-                    .until(() -> monitor.log().contains("is not restarted, since a restart cannot fix this"));
+            awaitSamples(monitor, () -> monitor.log().contains("is not restarted, since a restart cannot fix this"));
 
             assertThat(metric(monitor, "connector_restarts_total{")).isZero();
             assertThat(metric(monitor, "actions_total{action=\"restart\",outcome=\"done\"}"))
