@@ -2,22 +2,35 @@ package io.outboxcdc.cli;
 
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.cli.console.Interruption;
+import io.outboxcdc.cli.console.TerminalText;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.service.PostgresUrl;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reports an exception on standard error, and chooses the exit code. */
-final class ErrorReport implements IExecutionExceptionHandler {
+record ErrorReport(Interruption interruption) implements IExecutionExceptionHandler {
 
-    private final Interruption interruption;
-
-    ErrorReport(Interruption interruption) {
-        this.interruption = interruption;
-    }
+    /** Matches the start of the part of an argument that can contain a password. */
+    private static final Pattern ADDRESS = Pattern.compile("(?i)://|password=");
 
     @Override
     public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) throws Exception {
+        if (failure instanceof UsageError) {
+            return explain(
+                    new ParameterException(command, failure.getMessage()),
+                    parsed.originalArgs().toArray(String[]::new));
+        }
         if (interruption.isRequested() || failure instanceof InterruptedException) {
             command.getErr().println("outboxctl: interrupted.");
             return Interruption.EXIT_CODE;
@@ -32,5 +45,42 @@ final class ErrorReport implements IExecutionExceptionHandler {
             failure.printStackTrace(command.getErr());
         }
         return command.getCommandSpec().exitCodeOnExecutionException();
+    }
+
+    /** Prints only the error, without the usage help that picocli would add. */
+    static int explain(ParameterException wrong, String[] arguments) {
+        CommandLine command = wrong.getCommandLine();
+        PrintWriter err = TerminalText.escaping(command.getErr());
+        err.println(command.getCommandName() + ": " + withoutPasswords(wrong, arguments));
+        UnmatchedArgumentException.printSuggestions(wrong, err);
+        if (command.getParent() != null && !command.getSubcommands().isEmpty()) {
+            err.println("Run one of:");
+            command.getSubcommands()
+                    .values()
+                    .forEach(each -> err.println("  " + each.getCommandSpec().qualifiedName()));
+        }
+        err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
+        err.flush();
+        return command.getCommandSpec().exitCodeOnInvalidInput();
+    }
+
+    /**
+     * Removes passwords from an error message. picocli quotes an unmatched argument, which can be a URL with a password after a
+     * misspelled option.
+     */
+    private static String withoutPasswords(ParameterException wrong, String[] arguments) {
+        List<String> quoted = new ArrayList<>(List.of(arguments));
+        if (wrong instanceof UnmatchedArgumentException unmatched) {
+            // The unmatched arguments include those read from an @file.
+            quoted.addAll(unmatched.getUnmatched());
+        }
+        String told = String.valueOf(wrong.getMessage());
+        for (String argument : quoted) {
+            Matcher address = ADDRESS.matcher(argument);
+            if (address.find() && (argument.contains("@") || PostgresUrl.hasPassword(argument))) {
+                told = told.replace(argument.substring(address.start()), address.group() + "...");
+            }
+        }
+        return told;
     }
 }

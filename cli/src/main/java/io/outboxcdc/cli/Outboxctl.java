@@ -22,30 +22,26 @@ import io.outboxcdc.cli.status.StatusCommand;
 import io.outboxcdc.cli.tail.TailCommand;
 import io.outboxcdc.cli.verify.VerifyCommand;
 import io.outboxcdc.service.DriverLog;
-import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.time.Instant;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 
 /** Entry point of the command line. */
 @Command(
@@ -78,9 +74,6 @@ import java.util.regex.Pattern;
             ControlCommand.Restart.class
         })
 public final class Outboxctl {
-
-    /** Matches the start of the part of an argument that can contain a password. */
-    private static final Pattern ADDRESS = Pattern.compile("(?i)://|password=");
 
     @Option(
             names = "--config",
@@ -135,9 +128,10 @@ public final class Outboxctl {
         return root.addSubcommand(CompletionCommand.class)
                 .addSubcommand(HelpCommand.class)
                 .setExecutionStrategy(Outboxctl::executeEscaped)
-                .registerConverter(Duration.class, Outboxctl::duration)
+                .registerConverter(Duration.class, converter(Outboxctl::duration))
+                .registerConverter(Instant.class, converter(text -> Values.instant(text, Instant.now())))
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setParameterExceptionHandler(Outboxctl::explain)
+                .setParameterExceptionHandler(ErrorReport::explain)
                 .setExecutionExceptionHandler(new ErrorReport(interruption));
     }
 
@@ -157,41 +151,17 @@ public final class Outboxctl {
 
     /** Parses a duration. A bare number means seconds. */
     private static Duration duration(String text) {
-        try {
-            return Values.duration(text.matches("\\d+") ? text + "s" : text);
-        } catch (IllegalArgumentException e) {
-            throw new TypeConversionException(e.getMessage());
-        }
+        return Values.duration(text.matches("\\d+") ? text + "s" : text);
     }
 
-    /** Prints only the error, without the usage help that picocli would add. */
-    private static int explain(ParameterException wrong, String[] arguments) {
-        CommandLine command = wrong.getCommandLine();
-        PrintWriter err = TerminalText.escaping(command.getErr());
-        err.println(command.getCommandName() + ": " + withoutPasswords(wrong, arguments));
-        UnmatchedArgumentException.printSuggestions(wrong, err);
-        err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
-        err.flush();
-        return command.getCommandSpec().exitCodeOnInvalidInput();
-    }
-
-    /**
-     * Removes passwords from an error message. picocli quotes an unmatched argument, which can be a URL with a password after a
-     * misspelled option.
-     */
-    private static String withoutPasswords(ParameterException wrong, String[] arguments) {
-        List<String> quoted = new ArrayList<>(List.of(arguments));
-        if (wrong instanceof UnmatchedArgumentException unmatched) {
-            // The unmatched arguments include those read from an @file.
-            quoted.addAll(unmatched.getUnmatched());
-        }
-        String told = String.valueOf(wrong.getMessage());
-        for (String argument : quoted) {
-            Matcher address = ADDRESS.matcher(argument);
-            if (address.find() && (argument.contains("@") || PostgresUrl.hasPassword(argument))) {
-                told = told.replace(argument.substring(address.start()), address.group() + "...");
+    /** picocli prints only this exception's message as it is. */
+    private static <T> ITypeConverter<T> converter(Function<String, T> parser) {
+        return text -> {
+            try {
+                return parser.apply(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
             }
-        }
-        return told;
+        };
     }
 }

@@ -79,6 +79,17 @@ class OutboxctlTest {
         assertThat(errors.toString().lines().findFirst().orElseThrow()).contains(option.replaceAll("=.*", ""));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"holds", "holds A-17", "audit", "inbox", "deadletters"})
+    void aGroupWithoutItsCommandNamesTheCommands(String line) {
+        StringWriter errors = new StringWriter();
+        PrintWriter console = new PrintWriter(errors);
+        String[] arguments = line.split(" ", -1);
+
+        assertThat(Outboxctl.run(Map.of(), console, console, arguments)).isEqualTo(2);
+        assertThat(errors.toString()).containsOnlyOnce("outboxctl " + arguments[0] + " list");
+    }
+
     @Test
     void everyCommandThatReportsTakesOutputJson() {
         assertThat(leaves(Outboxctl.commandLine(Map.of(), new Interruption())))

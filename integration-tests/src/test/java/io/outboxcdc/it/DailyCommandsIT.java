@@ -47,7 +47,16 @@ class DailyCommandsIT extends BillingPipeline {
                             "other",
                             "{\"offsets\": [{\"partition\": {\"server\": \"other\"}, \"offset\": {\"lsn\": 1000, \"lsn_commit\": 1000}}]}");
             assertThat(run(1, "resume --connector=other").errors()).containsPattern("\\[(SLOT|OFFSET)_");
-            assertThat(json(0, "stop --connector=other --delete-offset --delete-connector")
+            for (String deletion : List.of("--delete-offset", "--delete-connector")) {
+                assertThat(run(2, "stop --connector=other " + deletion).errors())
+                        .contains("--yes");
+                assertThat(json(0, "stop --connector=other --dry-run " + deletion)
+                                .path("status")
+                                .asText())
+                        .isEqualTo("dry-run");
+            }
+            assertThat(pipeline.stack().connect().offsets("other").toString()).contains("lsn_commit");
+            assertThat(json(0, "stop --connector=other --delete-offset --delete-connector --yes")
                             .findValuesAsText("state"))
                     .containsExactly("DELETED");
             assertThat(pipeline.stack().connect().connectors()).containsExactly("billing");

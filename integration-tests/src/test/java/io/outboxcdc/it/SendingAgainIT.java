@@ -69,7 +69,7 @@ class SendingAgainIT {
         loseTheSlot();
         UUID missing = outbox.insert(OutboxRow.of("many"));
 
-        assertThat(sendAgain()).contains("Replays 1 events: those that are not in ", EVENTS + "many");
+        assertThat(sendAgain()).contains("Replays 1 event, after comparing ", EVENTS + "many");
 
         delivered("many");
         assertThat(topics.idsOf(EVENTS + "many"))

@@ -7,7 +7,6 @@ import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.Endpoint;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -55,11 +54,10 @@ final class ConnectionSettings {
                 .findFirst();
     }
 
-    static ParameterException missing(@Nullable CommandSpec command, Endpoint endpoint, String key) {
-        return UsageError.of(
-                command,
-                "%s is missing. Pass it, export %s, or set %s in a --config file."
-                        .formatted(endpoint.flag(), endpoint, key));
+    /** The message for an address that none of the three gives. */
+    static String missing(Endpoint endpoint, String key) {
+        return "%s is missing. Pass it, export %s, or set %s in a --config file."
+                .formatted(endpoint.flag(), endpoint, key);
     }
 
     static Map<String, String> file(@Nullable CommandSpec command) {
@@ -85,7 +83,7 @@ final class ConnectionSettings {
             file.throwIfWrong();
             return file.entries();
         } catch (ConfigurationException e) {
-            throw UsageError.of(command, String.valueOf(e.getMessage()));
+            throw new UsageError(String.valueOf(e.getMessage()));
         }
     }
 }

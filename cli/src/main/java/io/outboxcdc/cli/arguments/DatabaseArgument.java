@@ -9,7 +9,6 @@ import io.outboxcdc.service.PostgresUrl;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.util.HashMap;
@@ -39,13 +38,10 @@ public final class DatabaseArgument {
                 .isPresent();
     }
 
-    /** Throws {@link ParameterException} if the URL is missing or invalid. */
+    /** Throws {@link UsageError} if the URL is missing or invalid. */
     public DatabaseAddress address() {
-        return address(command, setting().orElseThrow(() -> {
-            ParameterException missing = ConnectionSettings.missing(command, Endpoint.JDBC_URL, KEY);
-            return new ParameterException(
-                    missing.getCommandLine(), missing.getMessage() + " This command needs PostgreSQL.");
-        }));
+        String missing = ConnectionSettings.missing(Endpoint.JDBC_URL, KEY) + " This command needs PostgreSQL.";
+        return address(command, setting().orElseThrow(() -> new UsageError(missing)));
     }
 
     /** The database, if one is given. */
@@ -82,7 +78,7 @@ public final class DatabaseArgument {
             return new DatabaseAddress(
                     url.servers().size() > 1 ? url.withDefault("targetServerType", "preferPrimary") : url);
         } catch (IllegalArgumentException e) {
-            throw UsageError.of(command, setting.source() + ": " + e.getMessage());
+            throw new UsageError(setting.source() + ": " + e.getMessage());
         }
     }
 

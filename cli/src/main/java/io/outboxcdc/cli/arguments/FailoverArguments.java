@@ -8,9 +8,7 @@ import io.outboxcdc.operations.deploy.FailoverReview;
 import io.outboxcdc.service.HttpUrl;
 import io.outboxcdc.service.PostgresUrl;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.net.URI;
 import java.util.ArrayList;
@@ -21,9 +19,6 @@ import java.util.Optional;
 
 /** The standbys and the Patroni API for the failover checks. */
 public final class FailoverArguments {
-
-    @Spec(Spec.Target.MIXEE)
-    private @Nullable CommandSpec command;
 
     @Option(
             names = "--standby",
@@ -40,7 +35,7 @@ public final class FailoverArguments {
     /** Rejects invalid options before anything is contacted. */
     public void validate(Optional<DatabaseAddress> database) {
         if ((patroniUrl().isPresent() || !standbys.isEmpty()) && database.isEmpty()) {
-            throw UsageError.of(command, "--standby and --patroni-url require --jdbc-url.");
+            throw new UsageError("--standby and --patroni-url require --jdbc-url.");
         }
         database.ifPresent(this::addresses);
     }
@@ -55,7 +50,7 @@ public final class FailoverArguments {
         try {
             return Optional.ofNullable(patroniUrl).map(url -> HttpUrl.parse(url, "Patroni needs none for reading"));
         } catch (IllegalArgumentException e) {
-            throw UsageError.of(command, "--patroni-url " + e.getMessage());
+            throw new UsageError("--patroni-url " + e.getMessage());
         }
     }
 
@@ -73,7 +68,7 @@ public final class FailoverArguments {
                             new DatabaseAddress(new PostgresUrl(List.of(server), primary.database(), parameters)))
                     .toList();
         } catch (IllegalArgumentException e) {
-            throw UsageError.of(command, "--standby: " + e.getMessage());
+            throw new UsageError("--standby: " + e.getMessage());
         }
     }
 }

@@ -8,7 +8,6 @@ import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
@@ -51,20 +50,18 @@ public final class KafkaArguments {
     /**
      * Client properties, including {@code bootstrap.servers}.
      *
-     * @throws ParameterException if the brokers are missing or a file cannot be read
+     * @throws UsageError if the brokers are missing or a file cannot be read
      */
     public Properties client() {
         Properties client = clientFile();
         Setting servers = servers(bootstrapServers == null ? client.getProperty(SERVERS) : bootstrapServers)
-                .orElseThrow(
-                        () -> ConnectionSettings.missing(command, Endpoint.KAFKA_BOOTSTRAP_SERVERS, PREFIX + SERVERS));
+                .orElseThrow(() ->
+                        new UsageError(ConnectionSettings.missing(Endpoint.KAFKA_BOOTSTRAP_SERVERS, PREFIX + SERVERS)));
         // Validate the addresses here, because they could contain a secret. Kafka's client quotes an invalid address in
         // its error.
         if (servers.value().contains("@") || PostgresUrl.hasPassword(servers.value())) {
-            throw UsageError.of(
-                    command,
-                    servers.source()
-                            + " appears to contain a password. Use HOST:PORT, and put credentials in --kafka-config.");
+            throw new UsageError(servers.source()
+                    + " appears to contain a password. Use HOST:PORT, and put credentials in --kafka-config.");
         }
         client.setProperty(SERVERS, servers.value());
         ConnectionSettings.file(command).forEach((key, value) -> {
@@ -73,6 +70,11 @@ public final class KafkaArguments {
             }
         });
         return client;
+    }
+
+    /** The client properties, if a cluster is given. */
+    public Optional<Properties> optional() {
+        return areGiven() ? Optional.of(client()) : Optional.empty();
     }
 
     private Optional<Setting> servers(@Nullable String flag) {
@@ -88,8 +90,7 @@ public final class KafkaArguments {
             }
             client.load(new StringReader(kafkaConfigText));
         } catch (IOException | IllegalArgumentException e) {
-            throw UsageError.of(
-                    command, "--kafka-config: the file " + kafkaConfig + " cannot be read: " + e.getMessage());
+            throw new UsageError("--kafka-config: the file " + kafkaConfig + " cannot be read: " + e.getMessage());
         }
         return client;
     }

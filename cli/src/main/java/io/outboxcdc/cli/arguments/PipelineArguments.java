@@ -33,20 +33,13 @@ public final class PipelineArguments {
     private @Nullable CommandSpec command;
 
     @Mixin
-    private ConnectArgument connect = new ConnectArgument();
-
-    @Option(
-            names = "--connector",
-            paramLabel = "NAME",
-            description = "Connector whose configuration names the tables, columns, slot and topics"
-                    + ConnectArgument.DEFAULT_CONNECTOR)
-    private @Nullable String connector;
+    private ConnectorArgument connect = new ConnectorArgument();
 
     @Option(
             names = "--connector-config",
             paramLabel = "FILE",
             description =
-                    "Read that configuration from a JSON, Strimzi YAML or properties file instead. Without either, the shipped configuration applies.")
+                    "Take the tables, columns, slot and topics from this JSON, Strimzi YAML or properties file instead of the connector. Without either, the shipped configuration applies.")
     private @Nullable Path file;
 
     /** Reads the pipeline; empty if no configuration was given. */
@@ -59,11 +52,11 @@ public final class PipelineArguments {
         if (file != null) {
             return Optional.of(routing(settings(file), file.toString()));
         }
-        boolean named = connect.namedConnector(connector).isPresent();
+        boolean named = connect.named().isPresent();
         if (!named && !connect.isGiven()) {
             return Optional.empty();
         }
-        String name = connect.connector(connector);
+        String name = connect.name();
         try {
             return Optional.of(routing(
                     connect.client()
@@ -93,7 +86,7 @@ public final class PipelineArguments {
     /** The name of the connector in Connect; empty if the configuration is read from a file instead. */
     public Optional<String> connectorName() {
         try {
-            return file == null ? Optional.of(connect.connector(connector)) : Optional.empty();
+            return file == null ? Optional.of(connect.name()) : Optional.empty();
         } catch (CommandFailure several) {
             // Maintenance must still reach the default outbox, whose writers need partitions.
             return Optional.of(PipelineChoice.DEFAULT);
@@ -113,7 +106,7 @@ public final class PipelineArguments {
         if (file != null || !connect.isGiven()) {
             return List.of();
         }
-        String base = connect.connector(connector);
+        String base = connect.name();
         Map<String, ConnectorFacts> all = connectors(base);
         return all.keySet().stream()
                 .filter(name -> name.equals(base) || Shard.of(name).base().equals(base))
@@ -126,11 +119,12 @@ public final class PipelineArguments {
         return connect.reader(withOffset).read().value().orElse(Map.of());
     }
 
-    private Map<String, String> settings(Path path) {
+    /** Reads the file of {@code --connector-config}. */
+    public static Map<String, String> settings(Path path) {
         try {
             return ConnectorFile.parse(TextFile.read(path)).settings();
         } catch (IOException | IllegalArgumentException e) {
-            throw UsageError.of(command, "--connector-config: cannot read " + path + ": " + e.getMessage());
+            throw new UsageError("--connector-config: cannot read " + path + ": " + e.getMessage());
         }
     }
 

@@ -3,9 +3,7 @@ package io.outboxcdc.cli.arguments;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.cli.console.UsageError;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -13,9 +11,6 @@ import java.util.Properties;
 
 /** How long the health commands wait before they report Kafka or Connect as unavailable. */
 public final class TimeoutArgument {
-
-    @Spec(Spec.Target.MIXEE)
-    private @Nullable CommandSpec command;
 
     @Option(
             names = "--timeout",
@@ -27,7 +22,7 @@ public final class TimeoutArgument {
     public Optional<Duration> value() {
         if (timeout != null
                 && (timeout.compareTo(Duration.ofSeconds(1)) < 0 || timeout.compareTo(Duration.ofHours(1)) > 0)) {
-            throw UsageError.of(command, "--timeout must be between 1s and 1h.");
+            throw new UsageError("--timeout must be between 1s and 1h.");
         }
         return Optional.ofNullable(timeout);
     }

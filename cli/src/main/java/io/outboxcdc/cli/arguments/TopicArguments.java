@@ -5,9 +5,7 @@ import io.outboxcdc.admin.model.Router;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.topic.EventTopics;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +15,6 @@ import java.util.regex.PatternSyntaxException;
 
 /** The topics that a command reads. */
 public final class TopicArguments {
-    @Spec(Spec.Target.MIXEE)
-    private @Nullable CommandSpec command;
-
     @Option(
             names = "--topics",
             paramLabel = "REGEX",
@@ -49,8 +44,7 @@ public final class TopicArguments {
         try {
             return new EventTopics(Pattern.compile(topics), deadLetters, EventTopics.Origin.GIVEN);
         } catch (PatternSyntaxException e) {
-            throw UsageError.of(
-                    command, "--topics: '" + topics + "' is not a regular expression: " + e.getDescription() + ".");
+            throw new UsageError("--topics: '" + topics + "' is not a regular expression: " + e.getDescription() + ".");
         }
     }
 
@@ -61,8 +55,7 @@ public final class TopicArguments {
     private void requireResolved(Optional<Pipeline> connector, String option, String flag) {
         for (Router router : connector.map(Pipeline::routers).orElse(List.of())) {
             if (router.options().isReference(option)) {
-                throw UsageError.of(
-                        command, router.setting(option) + " comes from a config provider. Pass " + flag + ".");
+                throw new UsageError(router.setting(option) + " comes from a config provider. Pass " + flag + ".");
             }
         }
     }

@@ -5,8 +5,6 @@ import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.audit.OpenFindings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -25,13 +23,10 @@ final class AcceptFindingsCommand extends FindingsCommand {
     @Mixin
     private Confirmation confirmation = new Confirmation();
 
-    @Spec
-    private CommandSpec command = CommandSpec.create();
-
     @Override
     void validate() {
         if (selectsAll()) {
-            throw UsageError.of(command, "Name the events by id, or pass --missing or --unverified.");
+            throw new UsageError("Name the events by id, or pass --missing or --unverified.");
         }
     }
 
@@ -43,11 +38,9 @@ final class AcceptFindingsCommand extends FindingsCommand {
         }
         output.say(
                 "Retention will delete their rows once they expire. An event that consumers have not received is then lost for good.");
-        if (confirmation.isDryRun()) {
-            output.say("Dry run: nothing was changed.");
-            return output.finish("dry-run", 0);
+        if (!confirmation.proceeds()) {
+            return output.finishDryRun(0);
         }
-        confirmation.require();
         long accepted = findings.accept();
         output.put("accepted", accepted);
         output.say("Accepted: " + accepted);

@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.audit;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.console.CommandFailure;
@@ -17,8 +18,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
@@ -91,25 +90,16 @@ abstract class FindingsCommand implements Callable<Integer> {
         output.put("pipeline", name);
         output.put("missing", count(groups, "missing"));
         output.put("unverified", count(groups, "unverified"));
-        output.put("groups", groups.stream().map(FindingsCommand::json).toList());
-        output.say("Pipeline %s: %s missing and %s unverified events%s."
-                .formatted(
-                        name, count(groups, "missing"), count(groups, "unverified"), selectsAll() ? "" : " selected"));
+        output.put("groups", groups);
+        output.say("Pipeline " + name + ": " + count(groups, "missing") + " missing and "
+                + Words.count(count(groups, "unverified"), "unverified event") + (selectsAll() ? "." : " selected."));
         for (OpenFindings.Group group : groups) {
             output.say("  " + group.events() + " " + group.state()
                     + (group.aggregateType().isEmpty() ? "" : " of type " + group.aggregateType())
-                    + (group.from().isEmpty() ? "" : ", created from " + group.from() + " to " + group.until())
+                    + (group.createdFrom().isEmpty()
+                            ? ""
+                            : ", created from " + group.createdFrom() + " to " + group.createdUntil())
                     + (group.reason().isEmpty() ? "" : ": " + group.reason()));
         }
-    }
-
-    private static Map<String, Object> json(OpenFindings.Group group) {
-        return new TreeMap<>(Map.of(
-                "state", group.state(),
-                "reason", group.reason(),
-                "aggregate_type", group.aggregateType(),
-                "events", group.events(),
-                "created_from", group.from(),
-                "created_until", group.until()));
     }
 }

@@ -7,8 +7,6 @@ import picocli.CommandLine.Mixin;
 
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** Lists the audit's open findings. */
 @Command(
@@ -25,20 +23,12 @@ final class ListFindingsCommand extends FindingsCommand {
     @Override
     int run(OpenFindings findings, List<OpenFindings.Group> groups) throws SQLException {
         List<OpenFindings.Event> events = findings.events(limit.value());
-        output.put(
-                "events",
-                events.stream()
-                        .map(event -> new TreeMap<>(Map.of(
-                                "id", event.id(),
-                                "state", event.state(),
-                                "aggregate_type", event.aggregateType(),
-                                "created_at", event.created())))
-                        .toList());
+        output.put("events", events);
         limit.print(
                 output,
                 events.stream()
                         .map(event -> "%s  %-10s  %s  %s"
-                                .formatted(event.id(), event.state(), event.created(), event.aggregateType()))
+                                .formatted(event.id(), event.state(), event.createdAt(), event.aggregateType()))
                         .toList(),
                 count(groups, "missing") + count(groups, "unverified"));
         if (count(groups, "missing") > 0) {

@@ -1,12 +1,12 @@
 package io.outboxcdc.cli.connector;
 
 import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.cli.arguments.ConnectArgument;
+import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.operations.deploy.ConnectorControl;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,7 +18,7 @@ import java.util.concurrent.Callable;
 /** The options and the report of the commands that change a connector's state. */
 public abstract class ControlCommand implements Callable<Integer> {
     @Mixin
-    private ConnectArgument connect = new ConnectArgument();
+    private ConnectorArgument connect = new ConnectorArgument();
 
     @Mixin
     CommandOutput output = new CommandOutput();
@@ -26,24 +26,26 @@ public abstract class ControlCommand implements Callable<Integer> {
     @Mixin
     private DatabaseArgument database = new DatabaseArgument();
 
-    @Option(
-            names = "--connector",
-            paramLabel = "NAME",
-            description = "The connector, or else its shards" + ConnectArgument.DEFAULT_CONNECTOR)
-    private @Nullable String connector;
-
     abstract ConnectorControl.Summary change(ConnectorControl control, String name);
+
+    /** Whether to change these connectors. It is asked once, before the first change. */
+    boolean proceeds(List<String> names) {
+        return true;
+    }
 
     @Override
     public Integer call() {
         ConnectorControl control = new ConnectorControl(connect.client(), connect::reader, database.optional());
-        String pipeline = connect.connector(connector);
+        String pipeline = connect.name();
         List<String> all = control.connect().withShards(pipeline);
         // While a pipeline is resharded, its name means the former connector.
         List<String> names = all.contains(pipeline) ? List.of(pipeline) : all;
         if (names.isEmpty()) {
             throw new CommandFailure(
                     "There is no connector " + pipeline + " at " + connect.url() + ". Run outboxctl list.");
+        }
+        if (!proceeds(names)) {
+            return output.finishDryRun(0);
         }
         List<ConnectorControl.Summary> results = new ArrayList<>();
         for (String name : names) {
@@ -90,7 +92,8 @@ public abstract class ControlCommand implements Callable<Integer> {
     /** The {@code stop} command. */
     @Command(
             name = "stop",
-            description = "Stops the connector and frees its slot, which retains WAL until the connector resumes.")
+            description =
+                    "Stops the connector and frees its slot, which retains WAL until the connector resumes. Asks before it deletes anything.")
     public static final class Stop extends ControlCommand {
         @Option(
                 names = "--delete-offset",
@@ -102,6 +105,22 @@ public abstract class ControlCommand implements Callable<Integer> {
                 names = "--delete-connector",
                 description = "Also delete the connector. Its slot stays until you drop it.")
         private boolean deleteConnector;
+
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
+        @Override
+        boolean proceeds(List<String> names) {
+            if (!deleteOffset && !deleteConnector && !confirmation.isDryRun()) {
+                return true;
+            }
+            names.forEach(name ->
+                    output.say("Connector " + name + " will be stopped" + (deleteConnector ? " and deleted." : ".")));
+            if (deleteOffset) {
+                output.say("The stored offset will be deleted, which can duplicate events or hide a gap.");
+            }
+            return confirmation.proceeds();
+        }
 
         @Override
         ConnectorControl.Summary change(ConnectorControl control, String name) {

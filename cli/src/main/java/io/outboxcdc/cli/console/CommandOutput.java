@@ -37,16 +37,29 @@ public final class CommandOutput {
 
     /** Where text goes: standard error if standard output is reserved for JSON. */
     public PrintWriter text() {
-        return isJson() ? command.commandLine().getErr() : command.commandLine().getOut();
+        return isJson() ? err() : out();
+    }
+
+    public PrintWriter out() {
+        return command.commandLine().getOut();
+    }
+
+    public PrintWriter err() {
+        return command.commandLine().getErr();
     }
 
     public void say(String line) {
-        text().println(TerminalText.line(hints(command).complete(line)));
+        text().println(TerminalText.line(complete(line)));
         text().flush();
     }
 
+    /** Completes the commands that a message suggests. */
+    public String complete(String message) {
+        return hints(command).complete(message);
+    }
+
     /** Passes the options of a running command on to the commands that it suggests. */
-    public static CommandHints hints(CommandSpec running) {
+    static CommandHints hints(CommandSpec running) {
         Map<String, List<String>> given = new HashMap<>();
         running.options().forEach(option -> given.put(option.longestName(), option.originalStringValues()));
         return new CommandHints(given);
@@ -68,8 +81,14 @@ public final class CommandOutput {
         if (isJson()) {
             put("status", status);
             JsonNode json = new ObjectMapper().valueToTree(result);
-            command.commandLine().getOut().println(json);
+            out().println(json);
         }
         return exitCode;
+    }
+
+    /** Ends a command after its plan. */
+    public int finishDryRun(int exitCode) {
+        say("Dry run: nothing was changed.");
+        return finish("dry-run", exitCode);
     }
 }

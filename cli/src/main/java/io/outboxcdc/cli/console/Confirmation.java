@@ -1,17 +1,11 @@
 package io.outboxcdc.cli.console;
 
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.io.Console;
 
 /** The {@code --dry-run} and {@code --yes} options of a command that changes data. */
 public final class Confirmation {
-    @Spec(Spec.Target.MIXEE)
-    private @Nullable CommandSpec command;
-
     @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
     private boolean dryRun;
 
@@ -24,6 +18,14 @@ public final class Confirmation {
         return dryRun;
     }
 
+    /** False for a dry run, and otherwise like {@link #require}. */
+    public boolean proceeds() {
+        if (!dryRun) {
+            require();
+        }
+        return !dryRun;
+    }
+
     /** Returns if the operator agrees to the plan that was just printed, and fails the command otherwise. */
     @SuppressWarnings("SystemConsoleNull") // Java 17 has no Console.isTerminal().
     public void require() {
@@ -32,7 +34,7 @@ public final class Confirmation {
         }
         Console terminal = System.console();
         if (terminal == null) {
-            throw UsageError.of(command, "nothing was changed. Pass --yes to proceed, or --dry-run.");
+            throw new UsageError("nothing was changed. Pass --yes to proceed, or --dry-run.");
         }
         if (!String.valueOf(terminal.readLine("Proceed? [y/N] ")).strip().matches("(?i)y|yes")) {
             throw new CommandFailure("Cancelled. Nothing was changed.");

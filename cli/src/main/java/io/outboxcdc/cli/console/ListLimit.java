@@ -2,6 +2,7 @@ package io.outboxcdc.cli.console;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.util.List;
@@ -23,7 +24,8 @@ public final class ListLimit {
             description = "How many to list, up to " + MAX + " (default: ${DEFAULT-VALUE}). Counts cover all.")
     void set(int value) {
         if (value < 0 || value > MAX) {
-            throw UsageError.of(command, "--limit is " + value + "; it must be from 0 to " + MAX + ".");
+            throw new ParameterException(
+                    command.commandLine(), "--limit is " + value + "; it must be from 0 to " + MAX + ".");
         }
         limit = value;
     }

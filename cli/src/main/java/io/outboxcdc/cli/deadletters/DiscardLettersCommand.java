@@ -45,11 +45,9 @@ final class DiscardLettersCommand extends LetterCommand {
         if (!allPipelines) {
             letters.requireNoOtherPipeline();
         }
-        if (confirmation.isDryRun()) {
-            output.say("Dry run: nothing was changed.");
-            return output.finish("dry-run", 0);
+        if (!confirmation.proceeds()) {
+            return output.finishDryRun(0);
         }
-        confirmation.require();
         letters.applyDiscard();
         output.put("discarded", selected);
         output.say("Discarded: " + selected);

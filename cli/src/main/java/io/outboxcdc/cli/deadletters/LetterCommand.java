@@ -95,10 +95,10 @@ abstract class LetterCommand implements Callable<Integer> {
                         outbox,
                         selected,
                         names.expanded(scanner.topics()),
-                        new ProgressLog(command.commandLine().getErr())));
+                        new ProgressLog(output.err())));
             }
         } catch (Corrections.InvalidException e) {
-            throw UsageError.of(command, String.valueOf(e.getMessage()));
+            throw new UsageError(String.valueOf(e.getMessage()));
         } catch (KafkaException e) {
             throw new CommandFailure(KafkaClients.failure(client, e), e);
         } catch (SQLException e) {

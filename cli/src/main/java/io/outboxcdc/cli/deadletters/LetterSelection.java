@@ -3,10 +3,8 @@ package io.outboxcdc.cli.deadletters;
 import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.topic.EventId;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -30,9 +28,6 @@ final class LetterSelection {
     @Option(names = "--all", description = "All unresolved letters.")
     private boolean all;
 
-    @Spec(Spec.Target.MIXEE)
-    private CommandSpec command = CommandSpec.create();
-
     @Parameters(paramLabel = "ID", description = "Event ids, or positions as PARTITION@OFFSET.")
     private List<String> arguments = new ArrayList<>();
 
@@ -45,7 +40,7 @@ final class LetterSelection {
         ids = arguments.stream().map(LetterSelection::normalized).collect(Collectors.toSet());
         boolean filtered = !ids.isEmpty() || !reasons.isEmpty();
         if (all ? filtered : required && !filtered) {
-            throw UsageError.of(command, "select letters either by id or --reason, or with --all.");
+            throw new UsageError("select letters either by id or --reason, or with --all.");
         }
         reasons.replaceAll(reason -> reason.strip().toUpperCase(Locale.ROOT).replace('-', '_'));
     }

@@ -129,8 +129,7 @@ final class RedriveCommand extends LetterCommand {
             report.otherSlots(OtherSlots.read(source.connection(), source.tables(), slots), false);
         }
         if (confirmation.isDryRun()) {
-            output.say("Dry run: nothing was changed.");
-            return output.finish("dry-run", blocked ? 3 : 0);
+            return output.finishDryRun(blocked ? 3 : 0);
         }
         if (planned + delivered > 0) {
             confirmation.require();

@@ -19,11 +19,8 @@ import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -102,9 +99,6 @@ public final class DeployCommand implements Callable<Integer> {
                     "How long to wait for Kafka Connect and the database, such as 30s (default: ${DEFAULT-VALUE}).")
     private Duration wait = Duration.ZERO;
 
-    @Spec
-    private CommandSpec command = CommandSpec.create();
-
     @Override
     public Integer call() throws InterruptedException {
         List<DeploymentRequest> all = Stream.concat(Stream.of(firstFile), moreFiles.stream())
@@ -112,8 +106,8 @@ public final class DeployCommand implements Callable<Integer> {
                 .map(this::request)
                 .toList();
         if (all.stream().map(DeploymentRequest::name).distinct().count() < all.size()) {
-            throw UsageError.of(
-                    command, "several files have the same connector name. Give each a \"name\", and omit --connector.");
+            throw new UsageError(
+                    "several files have the same connector name. Give each a \"name\", and omit --connector.");
         }
         failover.validate(all.get(0).database());
         Rollout rollout = new Rollout(
@@ -136,13 +130,13 @@ public final class DeployCommand implements Callable<Integer> {
         return new DeploymentRequest(
                 Optional.ofNullable(connector)
                         .or(read::name)
-                        .or(() -> connect.namedConnector(null))
+                        .or(connect::configuredConnector)
                         .orElse(PipelineChoice.DEFAULT),
                 read.settings(),
                 database.isGiven() && !Pipeline.of(read.settings()).readsBinlog()
                         ? Optional.of(database.address())
                         : Optional.empty(),
-                kafka.areGiven() ? Optional.of(kafka.client()) : Optional.empty(),
+                kafka.optional(),
                 accepted);
     }
 
@@ -156,8 +150,7 @@ public final class DeployCommand implements Callable<Integer> {
             }
             return contents.connectors();
         } catch (IOException e) {
-            throw new ParameterException(
-                    command.commandLine(), "the file " + file + " cannot be read: " + e.getMessage());
+            throw new UsageError("the file " + file + " cannot be read: " + e.getMessage());
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(
                     "the file " + file + " is not a valid connector configuration: " + e.getMessage() + ".");

@@ -1,27 +1,22 @@
 package io.outboxcdc.cli.doctor;
 
 import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.admin.internal.health.StatusObserver;
-import io.outboxcdc.cli.arguments.ConnectArgument;
+import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.arguments.TimeoutArgument;
 import io.outboxcdc.cli.console.CommandOutput;
-import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Probe;
 import io.outboxcdc.operations.doctor.Diagnosis;
-import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,13 +46,7 @@ import java.util.stream.Stream;
 public final class DoctorCommand implements Callable<Integer> {
 
     @Mixin
-    private ConnectArgument connect = new ConnectArgument();
-
-    @Option(
-            names = "--connector",
-            paramLabel = "NAME",
-            description = "The connector to check, with its shards" + ConnectArgument.DEFAULT_CONNECTOR)
-    private @Nullable String connector;
+    private ConnectorArgument connect = new ConnectorArgument();
 
     @Option(
             names = "--connector-config",
@@ -94,14 +83,11 @@ public final class DoctorCommand implements Callable<Integer> {
     @Mixin
     private CommandOutput output = new CommandOutput();
 
-    @Spec
-    private CommandSpec command = CommandSpec.create();
-
     @Override
     public Integer call() throws InterruptedException {
         DeploymentRequest target = new DeploymentRequest(
-                connect.connector(connector),
-                file == null ? Map.of() : settings(file),
+                connect.name(),
+                file == null ? Map.of() : PipelineArguments.settings(file),
                 database.isGiven() || probe != null ? Optional.of(database.address()) : Optional.empty(),
                 kafka.areGiven() || probe != null ? Optional.of(timeout.applyTo(kafka.client())) : Optional.empty(),
                 accepted);
@@ -149,13 +135,5 @@ public final class DoctorCommand implements Callable<Integer> {
         return complete && findings.stream().noneMatch(finding -> finding.code().equals(Probe.NOT_SENT))
                 ? output.finish("ok", 0)
                 : output.finish("undecided", 4);
-    }
-
-    private Map<String, String> settings(Path path) {
-        try {
-            return ConnectorFile.parse(TextFile.read(path)).settings();
-        } catch (IOException | IllegalArgumentException e) {
-            throw UsageError.of(command, "--connector-config: cannot read " + path + ": " + e.getMessage());
-        }
     }
 }

@@ -92,8 +92,7 @@ public final class FindCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        EventLookup.Result result =
-                lookup().run(new ProgressLog(command.commandLine().getErr()), full.isSet());
+        EventLookup.Result result = lookup().run(new ProgressLog(output.err()), full.isSet());
         EventTrace.Status status = result.status();
         output.put("id", id);
         output.put("rows", result.rowCount());

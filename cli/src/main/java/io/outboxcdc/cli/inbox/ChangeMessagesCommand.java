@@ -51,7 +51,7 @@ abstract class ChangeMessagesCommand extends MessageCommand {
     @Override
     public Integer call() {
         if (all != ids.isEmpty()) {
-            throw UsageError.of(command, "select messages either by id or with --all.");
+            throw new UsageError("select messages either by id or with --all.");
         }
         return super.call();
     }
@@ -64,11 +64,9 @@ abstract class ChangeMessagesCommand extends MessageCommand {
         if (total == 0) {
             return output.finish("nothing-to-do", 0);
         }
-        if (confirmation.isDryRun()) {
-            output.say("Dry run: nothing was changed.");
-            return output.finish("dry-run", 0);
+        if (!confirmation.proceeds()) {
+            return output.finishDryRun(0);
         }
-        confirmation.require();
         long changed = messages.apply(plan, action, done -> output.say(done + " of " + total + " " + result + "."));
         output.put(result, changed);
         return output.finish(result, 0);

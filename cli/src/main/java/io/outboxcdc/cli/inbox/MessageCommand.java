@@ -13,10 +13,8 @@ import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -33,9 +31,6 @@ abstract class MessageCommand implements Callable<Integer> {
 
     @Mixin
     CommandOutput output = new CommandOutput();
-
-    @Spec
-    CommandSpec command = CommandSpec.create();
 
     @Parameters(paramLabel = "ID", description = "Message ids.")
     List<String> ids = new ArrayList<>();
@@ -106,15 +101,13 @@ abstract class MessageCommand implements Callable<Integer> {
             return Optional.ofNullable(table)
                     .map(TableId::parse)
                     .filter(inboxes::contains)
-                    .orElseThrow(() -> UsageError.of(
-                            command,
-                            "--table must be one of "
-                                    + inboxes.stream()
-                                            .map(inbox -> new TableName(inbox.schema(), inbox.name()).sql())
-                                            .collect(Collectors.joining(", "))
-                                    + "."));
+                    .orElseThrow(() -> new UsageError("--table must be one of "
+                            + inboxes.stream()
+                                    .map(inbox -> new TableName(inbox.schema(), inbox.name()).sql())
+                                    .collect(Collectors.joining(", "))
+                            + "."));
         } catch (IllegalArgumentException e) {
-            throw UsageError.of(command, "--table: " + e.getMessage());
+            throw new UsageError("--table: " + e.getMessage());
         }
     }
 }

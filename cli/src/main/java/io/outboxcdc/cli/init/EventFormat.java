@@ -1,9 +1,6 @@
 package io.outboxcdc.cli.init;
 
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
-
-import java.util.Arrays;
+import java.util.Locale;
 
 /** What consumers receive. */
 enum EventFormat {
@@ -11,13 +8,8 @@ enum EventFormat {
     BYTES,
     CLOUDEVENTS;
 
-    static final class Converter implements ITypeConverter<EventFormat> {
-        @Override
-        public EventFormat convert(String text) {
-            return Arrays.stream(values())
-                    .filter(format -> format.name().equalsIgnoreCase(text))
-                    .findFirst()
-                    .orElseThrow(() -> new TypeConversionException("expected json, bytes or cloudevents"));
-        }
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -70,7 +70,6 @@ public final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            converter = EventFormat.Converter.class,
             description = "json (default), bytes (a bytea payload, such as Avro or Protobuf), or cloudevents (JSON with"
                     + " CloudEvents headers; every row needs an event_type).")
     private EventFormat format = EventFormat.JSON;
@@ -113,11 +112,10 @@ public final class InitCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (shards != null && (shards < 1 || shards > Shard.MAX_COUNT)) {
-            throw UsageError.of(command, "--shards is " + shards + "; it must be from 1 to " + Shard.MAX_COUNT + ".");
+            throw new UsageError("--shards is " + shards + "; it must be from 1 to " + Shard.MAX_COUNT + ".");
         }
         if (secure != null && kubernetes != null) {
-            throw UsageError.of(
-                    command,
+            throw new UsageError(
                     "--secure cannot be combined with --kubernetes, where Strimzi's KafkaUser manages logins and ACLs.");
         }
         rejectKafkaOptions();
@@ -133,11 +131,10 @@ public final class InitCommand implements Callable<Integer> {
         try {
             Map<String, String> files = pipeline.render(Invocation.home());
             if (secure != null) {
-                secure.files(command, pipeline.names(), Invocation.home())
-                        .addTo(files, pipeline.unsharded(Invocation.home()));
+                secure.files(pipeline.names(), Invocation.home()).addTo(files, pipeline.unsharded(Invocation.home()));
             }
             if (kubernetes != null) {
-                manifests = kubernetes.files(command, pipeline, Invocation.home());
+                manifests = kubernetes.files(pipeline, Invocation.home());
                 files.putAll(manifests.render(files));
             }
             if (!force) {
@@ -172,30 +169,27 @@ public final class InitCommand implements Callable<Integer> {
     private void rejectKafkaOptions() {
         for (String option : List.of("--strict-order", "--shards", "--compression", "--kubernetes", "--secure")) {
             if (broker != Broker.KAFKA && command.commandLine().getParseResult().hasMatchedOption(option)) {
-                throw UsageError.of(command, option + " needs Kafka Connect. Omit it with --broker " + broker + ".");
+                throw new UsageError(option + " needs Kafka Connect. Omit it with --broker " + broker + ".");
             }
         }
     }
 
     private PipelineNames names() {
         if (Shard.of(name).isPartial()) {
-            throw UsageError.of(
-                    command, "--name " + name + " is the name of a shard. Leave out the suffix, and use --shards.");
+            throw new UsageError("--name " + name + " is the name of a shard. Leave out the suffix, and use --shards.");
         }
         if (name.contains("_") && !force) {
-            throw UsageError.of(
-                    command,
-                    "--name " + name + " would get the same roles, slot and variables as " + name.replace('_', '-')
-                            + ". Use that name, or pass --force if no pipeline has it.");
+            throw new UsageError("--name " + name + " would get the same roles, slot and variables as "
+                    + name.replace('_', '-') + ". Use that name, or pass --force if no pipeline has it.");
         }
         try {
             TableName outbox = exactName(table, schema == null ? "public" : unquoted(schema));
             if (schema != null && !outbox.schema().equals(unquoted(schema))) {
-                throw UsageError.of(command, "--schema and --table name different schemas. Give the schema once.");
+                throw new UsageError("--schema and --table name different schemas. Give the schema once.");
             }
             return new PipelineNames(name, outbox, exactName(inboxTable, outbox.schema()));
         } catch (IllegalArgumentException e) {
-            throw UsageError.of(command, String.valueOf(e.getMessage()));
+            throw new UsageError(String.valueOf(e.getMessage()));
         }
     }
 

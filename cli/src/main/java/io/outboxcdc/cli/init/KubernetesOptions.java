@@ -2,7 +2,6 @@ package io.outboxcdc.cli.init;
 
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.service.PostgresUrl;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
@@ -38,27 +37,24 @@ final class KubernetesOptions {
             description = "The primary, as pods reach it (default: postgres:5432/shop).")
     private String database = KubernetesFiles.Addresses.SHIPPED.jdbcUrl();
 
-    KubernetesFiles files(CommandSpec command, PipelineFiles pipeline, Path home) throws IOException {
+    KubernetesFiles files(PipelineFiles pipeline, Path home) throws IOException {
         require(
-                command,
                 pipeline.names().name().matches("[a-z0-9-]*[a-z0-9]"),
                 "--name cannot contain an underscore or end in a hyphen with --kubernetes, because it names resources.");
-        return new KubernetesFiles(pipeline, addresses(command), home, PluginArchive.in(home));
+        return new KubernetesFiles(pipeline, addresses(), home, PluginArchive.in(home));
     }
 
     /**
      * Validates the addresses. The accepted values need no escaping in quoted YAML, a URL or a shell. Errors quote none, since
      * one could hold a password.
      */
-    private KubernetesFiles.Addresses addresses(CommandSpec command) {
+    private KubernetesFiles.Addresses addresses() {
         String prefix = registry.replaceAll("^https?://|/+$", "");
         require(
-                command,
                 prefix.matches("\\w[\\w.-]*(:\\d+)?(/[a-z0-9._-]+)*"),
                 "--registry must be a host with an optional lower-case path, such as registry.example.com/shop.");
         String servers = brokers.strip().replaceAll("\\s*,\\s*", ",");
         require(
-                command,
                 servers.matches(SERVER + "(," + SERVER + ")*"),
                 "--pod-brokers must be a comma-separated list of host:port.");
         String usage =
@@ -68,11 +64,10 @@ final class KubernetesOptions {
         try {
             url = PostgresUrl.parse(database.contains("://") ? database : "postgresql://" + database, Map.of());
         } catch (IllegalArgumentException e) {
-            throw UsageError.of(command, usage);
+            throw new UsageError(usage);
         }
         String server = String.join(",", url.servers());
         require(
-                command,
                 server.matches(SERVER)
                         && url.parameters().isEmpty()
                         && url.database().matches("[\\p{L}\\w.-]+"),
@@ -82,9 +77,9 @@ final class KubernetesOptions {
                 prefix, servers, server.substring(0, colon), server.substring(colon + 1), url.database());
     }
 
-    private static void require(CommandSpec command, boolean valid, String message) {
+    private static void require(boolean valid, String message) {
         if (!valid) {
-            throw UsageError.of(command, message);
+            throw new UsageError(message);
         }
     }
 }

@@ -4,7 +4,6 @@ import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.service.TextFile;
 import io.outboxcdc.sql.PipelineNames;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
@@ -45,17 +44,15 @@ final class SecureOptions {
     private List<String> consumers = new ArrayList<>();
 
     /** The values go into a shell script, properties and URLs, so only characters that are plain in all three are accepted. */
-    SecuredFiles files(CommandSpec command, PipelineNames names, Path home) {
+    SecuredFiles files(PipelineNames names, Path home) {
         if (!secrets.matches("/[\\w./-]+")) {
-            throw UsageError.of(
-                    command,
+            throw new UsageError(
                     "--secrets-dir must be an absolute path of letters, digits, dots, hyphens and underscores.");
         }
         if (!consumers.stream()
                 .allMatch(group -> group.matches(KAFKA_NAME)
                         && !group.matches(names.name() + "-(worker|connector|monitor|operator|relay)"))) {
-            throw UsageError.of(
-                    command,
+            throw new UsageError(
                     "--consumer must consist of letters, digits, dots, hyphens and underscores, and differ from the pipeline's own logins.");
         }
         Path file = workerConfig == null ? home.resolve("connector-configs").resolve(ServerFiles.WORKER) : workerConfig;
@@ -63,7 +60,7 @@ final class SecureOptions {
         try {
             worker.load(new StringReader(TextFile.read(file)));
         } catch (IOException | IllegalArgumentException e) {
-            throw UsageError.of(command, "--worker-config: cannot read " + file + ": " + e.getMessage());
+            throw new UsageError("--worker-config: cannot read " + file + ": " + e.getMessage());
         }
         worker.replaceAll((key, value) -> value.toString().strip());
         if (workerConfig == null) {
@@ -71,8 +68,7 @@ final class SecureOptions {
         }
         for (String key : List.of("group.id", "config.storage.topic", "offset.storage.topic", "status.storage.topic")) {
             if (!worker.getProperty(key, "").matches(KAFKA_NAME)) {
-                throw UsageError.of(
-                        command, "--worker-config: " + file + " needs a literal " + key + ", which the ACLs name.");
+                throw new UsageError("--worker-config: " + file + " needs a literal " + key + ", which the ACLs name.");
             }
         }
         return new SecuredFiles(names.name(), secrets.replaceFirst("/+$", ""), worker, consumers);

@@ -23,9 +23,7 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -74,9 +72,6 @@ public final class MaintainCommand implements Callable<Integer> {
             description =
                     "The outbox as schema.table, quoted as in SQL (default: all tables of the connector, or public.outbox).")
     private @Nullable String tableText;
-
-    @Spec
-    private CommandSpec command = CommandSpec.create();
 
     @Override
     public Integer call() throws InterruptedException {
@@ -142,7 +137,7 @@ public final class MaintainCommand implements Callable<Integer> {
     }
 
     private void warn(String message) {
-        command.commandLine().getErr().println("warning: " + message);
+        output.err().println("warning: " + message);
     }
 
     /**
@@ -174,7 +169,7 @@ public final class MaintainCommand implements Callable<Integer> {
             TableName name = TableName.parse(text);
             return new TableId(name.schema(), name.table());
         } catch (IllegalArgumentException e) {
-            throw UsageError.of(command, "--table: " + e.getMessage());
+            throw new UsageError("--table: " + e.getMessage());
         }
     }
 

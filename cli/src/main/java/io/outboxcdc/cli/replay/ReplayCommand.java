@@ -22,9 +22,7 @@ import io.outboxcdc.operations.topic.HeaderText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -92,19 +90,16 @@ public final class ReplayCommand implements Callable<Integer> {
             description = "How long to wait for delivery (default: ${DEFAULT-VALUE}).")
     private Duration wait = Duration.ZERO;
 
-    @Spec
-    private CommandSpec command = CommandSpec.create();
-
     @Override
     public Integer call() throws InterruptedException {
         selection.validate();
         if (rate < 1) {
-            throw UsageError.of(command, "--rate is " + rate + "; it must be at least 1.");
+            throw new UsageError("--rate is " + rate + "; it must be at least 1.");
         }
         ReplayMarker marker = new ReplayMarker(name == null ? selection.fingerprint() : name);
         DatabaseAddress address = database.address();
         OutboxTables outbox = pipeline.read();
-        Optional<Properties> client = kafka.areGiven() ? Optional.of(kafka.client()) : Optional.empty();
+        Optional<Properties> client = kafka.optional();
         EventTopics topics =
                 client.flatMap(given -> outbox.connector()).map(EventTopics::of).orElseGet(EventTopics::shipped);
         try (Connection connection = address.connectWithOwnSession();
@@ -133,11 +128,9 @@ public final class ReplayCommand implements Callable<Integer> {
         DeliveryReport report = new DeliveryReport(output);
         report.compaction(arrivals.watch(Replay.TYPES));
         report.otherSlots(OtherSlots.read(replay.connection(), replay.tables(), slots), true);
-        if (confirmation.isDryRun()) {
-            output.say("Dry run: nothing was changed.");
-            return output.finish("dry-run", 0);
+        if (!confirmation.proceeds()) {
+            return output.finishDryRun(0);
         }
-        confirmation.require();
         arrivals.start();
         long replayed = replay.apply(plan, output::say);
         output.put("replayed", replayed);

@@ -1,6 +1,5 @@
 package io.outboxcdc.cli.replay;
 
-import io.outboxcdc.cli.arguments.TimeOption;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.replay.ReplaySelection;
 import org.jspecify.annotations.Nullable;
@@ -30,15 +29,10 @@ final class SelectionArguments {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            converter = TimeOption.class,
             description = "Events created since this time: 2026-11-30T12:00:00Z, or 2h for two hours ago.")
     private @Nullable Instant since;
 
-    @Option(
-            names = "--until",
-            paramLabel = "TIME",
-            converter = TimeOption.class,
-            description = "Events created before this time.")
+    @Option(names = "--until", paramLabel = "TIME", description = "Events created before this time.")
     private @Nullable Instant until;
 
     @Spec(Spec.Target.MIXEE)
@@ -46,10 +40,10 @@ final class SelectionArguments {
 
     void validate() {
         if (ids.isEmpty() && types.isEmpty() && keys.isEmpty() && since == null && until == null) {
-            throw UsageError.of(command, "select events by id, --aggregate-type, --aggregate-id, --since or --until.");
+            throw new UsageError("select events by id, --aggregate-type, --aggregate-id, --since or --until.");
         }
         if (since != null && until != null && !since.isBefore(until)) {
-            throw UsageError.of(command, "--since must be earlier than --until.");
+            throw new UsageError("--since must be earlier than --until.");
         }
     }
 

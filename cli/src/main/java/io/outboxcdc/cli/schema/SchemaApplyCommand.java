@@ -103,8 +103,7 @@ final class SchemaApplyCommand implements Callable<Integer> {
 
     private Logins logins(SchemaPlan plan) {
         if (!plan.includesOutbox() && (setPasswords || !writers.isEmpty())) {
-            throw UsageError.of(
-                    command, "--set-passwords and --writer need an outbox. Omit them, or pass --only outbox.");
+            throw new UsageError("--set-passwords and --writer need an outbox. Omit them, or pass --only outbox.");
         }
         Logins logins = new Logins(plan.names(), writers);
         if (setPasswords) {

@@ -47,7 +47,7 @@ final class SchemaArguments {
     SchemaPlan plan(Connection connection, Map<String, String> settings, Optional<SchemaPlan.Part> only)
             throws SQLException {
         if (folder != null && (name != null || table != null || inboxTable != null)) {
-            throw UsageError.of(command, "DIR already names the pipeline. Omit --name, --table and --inbox-table.");
+            throw new UsageError("DIR already names the pipeline. Omit --name, --table and --inbox-table.");
         }
         Optional<SchemaFile> file =
                 Optional.ofNullable(folder).map(path -> SchemaFile.read(path, Invocation.environment(command)));
@@ -66,7 +66,7 @@ final class SchemaArguments {
                             .or(() -> Optional.ofNullable(inboxTable).map(TableName::parse)));
             return SchemaPlan.read(connection, names, given, only);
         } catch (IllegalArgumentException e) {
-            throw UsageError.of(command, String.valueOf(e.getMessage()));
+            throw new UsageError(String.valueOf(e.getMessage()));
         }
     }
 }

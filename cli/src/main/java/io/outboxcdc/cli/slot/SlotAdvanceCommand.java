@@ -2,15 +2,13 @@ package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -37,9 +35,6 @@ final class SlotAdvanceCommand implements Callable<Integer> {
             description = "The position, such as 0/19F3A10, or end for the WAL's end.")
     private @Nullable String to;
 
-    @Spec
-    private CommandSpec command = CommandSpec.create();
-
     @Override
     public Integer call() throws InterruptedException {
         return arguments.run(this::operation);
@@ -51,8 +46,7 @@ final class SlotAdvanceCommand implements Callable<Integer> {
         }
         if (to != null) {
             if (!to.matches("[0-9A-Fa-f]{1,7}/[0-9A-Fa-f]{1,8}")) {
-                throw new ParameterException(
-                        command.commandLine(), "--to is '" + to + "'; give a position such as 0/19F3A10, or end.");
+                throw new UsageError("--to is '" + to + "'; give a position such as 0/19F3A10, or end.");
             }
             return new SlotOperation.Advance(Lsn.parse(to));
         }

@@ -3,6 +3,7 @@ package io.outboxcdc.cli.slot;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
@@ -19,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -74,24 +74,22 @@ final class SlotArguments {
                     "Required with --confirm: the system identifier that the dry run prints. Guards against the wrong server.")
     private @Nullable String server;
 
-    /** Prepares to read the topics of these tables. */
-    interface Kafka {
-        RecoveryKafka of(OutboxTables tables);
-    }
-
     /** Runs an operation that has no replay. */
     int run(Function<SlotContext, SlotOperation> request) throws InterruptedException {
         return run(request, Optional.empty(), Duration.ZERO);
     }
 
     /** Prints the plan, applies it if confirmed, and returns the exit code. */
-    int run(Function<SlotContext, SlotOperation> request, Optional<Kafka> kafka, Duration maxWritePause)
+    int run(
+            Function<SlotContext, SlotOperation> request,
+            Optional<Function<OutboxTables, RecoveryKafka>> kafka,
+            Duration maxWritePause)
             throws InterruptedException {
         checkConfirmation();
         DatabaseAddress address = database.address();
         Optional<SlotContext.Connector> reader = reader();
         OutboxTables tables = new OutboxTables(
-                reader.map(each -> connector.get().pipeline())
+                reader.map(each -> connector.slotReader().pipeline())
                         .filter(pipeline -> !pipeline.routers().isEmpty()),
                 tableNames);
         try (Connection connection = address.connectWithOwnSession()) {
@@ -111,11 +109,11 @@ final class SlotArguments {
                     && recreate.replaySince().isPresent()) {
 
                 replay = Optional.of(change.planReplay(
-                        plan, recreate.replaySince().get(), kafka.map(each -> each.of(tables)), maxWritePause));
+                        plan, recreate.replaySince().get(), kafka.map(each -> each.apply(tables)), maxWritePause));
                 report.replay(replay.get().rehearsal(), replay.get().topics(), maxWritePause);
                 tables.connector()
                         .filter(Pipeline::takesSnapshot)
-                        .ifPresent(pipeline -> report.warn(SlotPreconditions.SNAPSHOT));
+                        .ifPresent(pipeline -> output.text().println("warning: " + SlotPreconditions.SNAPSHOT));
             }
             boolean refuses =
                     replay.isPresent() && !replay.get().rehearsal().refused().isEmpty();
@@ -128,7 +126,7 @@ final class SlotArguments {
                         "Slot " + slot
                                 + " is unchanged: the outbox rejects the events listed above. Change its constraints, or pass --accept-loss.");
             }
-            report.done(plan.operation(), change.apply(plan, replay, report::progress), plan.loss());
+            report.done(plan.operation(), change.apply(plan, replay, output.text()::println), plan.loss());
             return output.finish("done", 0);
         } catch (CannotVerifyException e) {
             throw new CommandFailure(
@@ -149,15 +147,15 @@ final class SlotArguments {
         if (withoutConnector
                 ? command.commandLine().getParseResult().hasMatchedOption("--connect-url")
                 : !connector.isGiven()) {
-            throw UsageError.of(
-                    command,
+            throw new UsageError(
                     "pass either --connect-url, to check the connector and its offset, or --without-connector.");
         }
         if (!withoutConnector && !tableNames.isEmpty()) {
-            throw UsageError.of(
-                    command, "--table requires --without-connector. Otherwise the connector names the tables.");
+            throw new UsageError("--table requires --without-connector. Otherwise the connector names the tables.");
         }
-        return withoutConnector ? Optional.empty() : Optional.of(connector.get().read());
+        return withoutConnector
+                ? Optional.empty()
+                : Optional.of(connector.slotReader().read());
     }
 
     private void requireConsent(SlotContext found, Loss loss) {
@@ -176,13 +174,11 @@ final class SlotArguments {
 
     private void checkConfirmation() {
         if (confirm != null && !confirm.equals(slot)) {
-            throw new ParameterException(
-                    command.commandLine(),
+            throw new UsageError(
                     "--confirm is '" + confirm + "', and the slot is '" + slot + "'. Nothing was changed.");
         }
         if (confirm != null && server == null) {
-            throw new ParameterException(
-                    command.commandLine(), "--confirm requires --server. Run without --confirm to get its value.");
+            throw new UsageError("--confirm requires --server. Run without --confirm to get its value.");
         }
     }
 }

@@ -4,10 +4,10 @@ import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.MissingGrant;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.FullOption;
 import io.outboxcdc.cli.arguments.KafkaArguments;
-import io.outboxcdc.cli.arguments.TimeOption;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
@@ -94,7 +94,6 @@ final class SlotRecoverCommand implements Callable<Integer> {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            converter = TimeOption.class,
             description = "Replay only events written since this time (default: all that Kafka lacks).")
     private @Nullable Instant since;
 
@@ -154,9 +153,9 @@ final class SlotRecoverCommand implements Callable<Integer> {
         DatabaseAddress address = database.address();
         Properties client = kafka.client();
         if (watch) {
-            return watch(options, name -> target(address, client, connector.named(name)));
+            return watch(options, name -> target(address, client, connector.slotReader(name)));
         }
-        RecoveryTarget target = target(address, client, connector.get());
+        RecoveryTarget target = target(address, client, connector.slotReader());
         try (Connection connection = RecoverySession.open(address, Duration.ZERO)) {
             target.lock().acquire(connection);
             return recover(new RecoveryPlanner(connection, target, options, new ProgressLog(output.text())));
@@ -179,8 +178,7 @@ final class SlotRecoverCommand implements Callable<Integer> {
             return output.finish("nothing-to-do", 0);
         }
         if (confirmation.isDryRun()) {
-            output.say("Dry run: nothing was changed.");
-            return output.finish("dry-run", 0);
+            return output.finishDryRun(0);
         }
         SlotChange.refuse(planner.target().slot(), plan.refusals());
         confirmation.require();
@@ -210,7 +208,7 @@ final class SlotRecoverCommand implements Callable<Integer> {
     private int watch(RecoveryOptions options, Function<String, RecoveryTarget> targets) throws InterruptedException {
         ProgressLog progress = new ProgressLog(output.text());
         RecoveryService service = new RecoveryService(
-                connector.get(),
+                connector.slotReader(),
                 targets,
                 listener -> new SlotWatcher(options, interval, progress, listener),
                 new RecoveryReport(output)::update);
@@ -223,17 +221,17 @@ final class SlotRecoverCommand implements Callable<Integer> {
 
     private void checkWatchOptions() {
         if (watch && (acceptLoss || since != null || removed == RecoveryOptions.Removed.SKIP)) {
-            throw UsageError.of(
-                    command, "--watch never risks a loss. Remove --accept-loss, --since and --removed-records=skip.");
+            throw new UsageError(
+                    "--watch never risks a loss. Remove --accept-loss, --since and --removed-records=skip.");
         }
         if (watch && confirmation.isDryRun()) {
-            throw UsageError.of(command, "--watch cannot be combined with --dry-run.");
+            throw new UsageError("--watch cannot be combined with --dry-run.");
         }
         if (!watch && command.commandLine().getParseResult().hasMatchedOption("--interval")) {
-            throw UsageError.of(command, "--interval requires --watch.");
+            throw new UsageError("--interval requires --watch.");
         }
         if (interval.compareTo(Duration.ofMillis(100)) < 0 || interval.compareTo(Duration.ofHours(1)) > 0) {
-            throw UsageError.of(command, "--interval must be between 100ms and 1h.");
+            throw new UsageError("--interval must be between 100ms and 1h.");
         }
     }
 

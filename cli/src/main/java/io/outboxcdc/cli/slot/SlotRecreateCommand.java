@@ -6,7 +6,7 @@ import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.slot.RecoveryKafka;
 import io.outboxcdc.operations.slot.SlotOperation;
-import io.outboxcdc.service.Values;
+import io.outboxcdc.operations.table.OutboxTables;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Recreates a slot. */
@@ -39,7 +40,7 @@ final class SlotRecreateCommand implements Callable<Integer> {
                     "Replay the events written since this time, in order: 2026-11-30T12:00:00Z, or 2h for two hours ago. Use the time"
                             + " of the last delivered event minus your longest transaction. With --bootstrap-servers, events that Kafka"
                             + " already has are skipped.")
-    private @Nullable String replaySince;
+    private @Nullable Instant replaySince;
 
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
@@ -55,16 +56,19 @@ final class SlotRecreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        SlotOperation operation =
-                new SlotOperation.Recreate(Optional.ofNullable(replaySince).map(this::time));
+        Instant now = Instant.now();
+        if (replaySince != null && replaySince.isAfter(now)) {
+            throw new UsageError("--replay-since: " + replaySince + " is in the future; it is now " + now + ".");
+        }
+        SlotOperation operation = new SlotOperation.Recreate(Optional.ofNullable(replaySince));
         return arguments.run(context -> operation, kafkaIfGiven(), writePause.limit());
     }
 
-    private Optional<SlotArguments.Kafka> kafkaIfGiven() {
+    private Optional<Function<OutboxTables, RecoveryKafka>> kafkaIfGiven() {
         if (replaySince == null
                 && Stream.of("--bootstrap-servers", "--kafka-config")
                         .anyMatch(command.commandLine().getParseResult()::hasMatchedOption)) {
-            throw UsageError.of(command, "The Kafka options apply only with --replay-since.");
+            throw new UsageError("The Kafka options apply only with --replay-since.");
         }
         if (replaySince == null || !kafka.areGiven()) {
             return Optional.empty();
@@ -72,18 +76,5 @@ final class SlotRecreateCommand implements Callable<Integer> {
         Properties client = kafka.client();
         ProgressLog progress = new ProgressLog(command.commandLine().getErr());
         return Optional.of(tables -> new RecoveryKafka(client, topics.topics(tables.connector()), progress));
-    }
-
-    private Instant time(String text) {
-        Instant now = Instant.now();
-        try {
-            Instant since = Values.instant(text, now);
-            if (since.isAfter(now)) {
-                throw new IllegalArgumentException("'" + text + "' is in the future; it is now " + now + ".");
-            }
-            return since;
-        } catch (IllegalArgumentException e) {
-            throw UsageError.of(command, "--replay-since: " + e.getMessage());
-        }
     }
 }

@@ -22,39 +22,29 @@ import java.util.List;
 import java.util.Optional;
 
 /** The text output of the slot commands. */
-final class SlotReport {
+record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
 
     private static final String ALL_OF_THEM =
             ", including those that Kafka has. Deduplicate on the id header, or pass --bootstrap-servers to skip them.";
 
     private static final int MAX_REFUSALS = 20;
 
-    private final PrintWriter out;
-    private final String name;
-    private final boolean debeziumServer;
-
     SlotReport(PrintWriter out, String name) {
         this(out, name, false);
     }
 
-    SlotReport(PrintWriter out, String name, boolean debeziumServer) {
-        this.out = out;
-        this.name = name;
-        this.debeziumServer = debeziumServer;
-    }
-
     void found(DatabaseAddress address, SlotContext context) {
-        line("slot " + name + " in " + address + ", server " + context.server().identifier());
+        out.println("slot " + name + " in " + address + ", server "
+                + context.server().identifier());
         context.slot()
-                .ifPresent(slot ->
-                        line("  slot       " + slot(slot, context.server().end())));
+                .ifPresent(slot -> out.println(
+                        "  slot       " + slot(slot, context.server().end())));
         context.connector()
-                .ifPresent(reader -> line("  connector  " + reader.name() + " is " + reader.state() + ", "
+                .ifPresent(reader -> out.println("  connector  " + reader.name() + " is " + reader.state() + ", "
                         + reader.offset()
                                 .flatMap(StoredOffset::farthest)
                                 .map(offset -> "its stored offset is " + offset)
                                 .orElse("it has no stored offset")));
-        out.flush();
     }
 
     private static String slot(ReplicationSlot slot, Lsn end) {
@@ -70,83 +60,79 @@ final class SlotReport {
         String what =
                 operation instanceof SlotOperation.Advance advance ? "advance to " + advance.to() : operation.command();
         Optional<Instant> again = loss.replaySince();
-        line("  " + what + "  "
+        out.println("  " + what + "  "
                 + again.map(since -> "replays the events written since " + since + ", and ")
                         .orElse("")
                 + "loses " + loss);
         if (again.isPresent() && !loss.isNone()) {
-            line("  If any of these may be missing from " + (debeziumServer ? "the broker" : "Kafka")
+            out.println("  If any of these may be missing from " + (debeziumServer ? "the broker" : "Kafka")
                     + ", choose an earlier time.");
         } else if (!loss.isNone()) {
-            line("  Skipped events stay in the outbox unless they were deleted. "
+            out.println("  Skipped events stay in the outbox unless they were deleted. "
                     + (debeziumServer ? DebeziumServerAdvice.RECOVER : "To replay them, run outboxctl slot recover."));
         }
         if (operation instanceof SlotOperation.Drop
                 && context.connector().isPresent()
                 && context.delivered().isEmpty()) {
-            line(
+            out.println(
                     "  Without a stored offset, the connector silently creates a new slot when it starts. Keep it stopped.");
         }
-        out.flush();
     }
 
     /** Prints the planned replay. If no topics were read, it includes delivered events. */
     void replay(SlotReplay.Rehearsal rehearsal, Optional<List<String>> topics, Duration maxWritePause) {
         List<ReplayQueue.Refusal> refused = rehearsal.refused();
-        line("  Replays " + rehearsal.events() + " events"
+        out.println("  Replays " + rehearsal.events() + " events"
                 + topics.map(SlotReport::which)
                         .orElse(
                                 debeziumServer
                                         ? ", including delivered ones. Deduplicate on the id header."
                                         : ALL_OF_THEM));
         if (rehearsal.duplicates() > 0) {
-            line("  Kafka already has " + rehearsal.duplicates()
+            out.println("  Kafka already has " + rehearsal.duplicates()
                     + " of them. They follow a missing event of their aggregate, or an id that several"
                     + " rows share, and are duplicated so that the newest event comes last.");
         }
         if (rehearsal.removed().delivered() > 0) {
-            line("  Skips " + rehearsal.removed().delivered()
+            out.println("  Skips " + rehearsal.removed().delivered()
                     + " delivered events that Kafka no longer shows. --removed-records=replay includes them.");
         }
         if (rehearsal.removed().uncertain() > 0) {
-            line(
+            out.println(
                     "  " + rehearsal.removed().uncertain()
                             + " rows may have been delivered and then removed from Kafka; --removed-records decides about them.");
         }
-        rehearsal.skipped().forEach(group -> line("  " + TerminalText.line(group.message())));
+        rehearsal.skipped().forEach(group -> out.println("  " + TerminalText.line(group.message())));
         if (!rehearsal.otherSlots().isEmpty()) {
-            line("  " + OtherSlots.warning(rehearsal.otherSlots(), false));
+            out.println("  " + OtherSlots.warning(rehearsal.otherSlots(), false));
         }
         List<String> referenced = rehearsal.sideEffects().referencedTables();
-        line("  Writers wait at most " + maxWritePause.toSeconds() + " s"
+        out.println("  Writers wait at most " + maxWritePause.toSeconds() + " s"
                 + (referenced.isEmpty()
                         ? ", at the end of the replay."
                         : TerminalText.line(". Because of a foreign key, the outbox and "
                                 + String.join(", ", referenced) + " are locked for the whole replay.")));
-        rehearsal.sideEffects().hooks().forEach(hook -> line("  The replay runs " + TerminalText.line(hook) + "."));
+        rehearsal
+                .sideEffects()
+                .hooks()
+                .forEach(hook -> out.println("  The replay runs " + TerminalText.line(hook) + "."));
         if (!rehearsal.byCommit()) {
-            line(
+            out.println(
                     "  track_commit_timestamp is off, so they are ordered by creation time, or without one by generated id or transaction id."
                             + " That is the commit order if writers lock the aggregate first.");
         }
         if (!refused.isEmpty()) {
-            line("  Cannot replay " + refused.size() + ", which violate the outbox's current constraints:");
+            out.println("  Cannot replay " + refused.size() + ", which violate the outbox's current constraints:");
             refused.stream()
                     .limit(MAX_REFUSALS)
-                    .forEach(event -> line("    " + TerminalText.line(event.id() + ": " + event.reason())));
+                    .forEach(event -> out.println("    " + TerminalText.line(event.id() + ": " + event.reason())));
         }
-        out.flush();
     }
 
     private static String which(List<String> topics) {
         return topics.isEmpty()
                 ? ", which is all of them: no event topic was found."
-                : ": those that are not in " + String.join(", ", topics) + ".";
-    }
-
-    void progress(String step) {
-        line(step);
-        out.flush();
+                : ", after comparing the outbox with " + String.join(", ", topics) + ".";
     }
 
     /** Prints the options that apply the plan. */
@@ -156,28 +142,26 @@ final class SlotReport {
             options.add("--accept-loss");
         }
         options.addAll(List.of("--server", context.server().identifier(), "--confirm", name));
-        line("Nothing was changed. To proceed, rerun the command with these options:");
-        line("  " + String.join(" ", options));
+        out.println("Nothing was changed. To proceed, rerun the command with these options:");
+        out.println("  " + String.join(" ", options));
         if (operation instanceof SlotOperation.Recreate) {
-            line(
+            out.println(
                     "Keep the connector stopped until then: without a stored offset it creates its own slot and skips the missing events.");
         }
-        out.flush();
     }
 
     /** Prints the result and the next step. */
     void done(SlotOperation operation, SlotContext after, Loss loss) {
-        line("Done: "
+        out.println("Done: "
                 + after.slot()
                         .map(slot ->
                                 "slot " + name + " " + slot(slot, after.server().end()))
                         .orElse("there is no slot " + name + " any more")
                 + ".");
         if (operation instanceof SlotOperation.Advance) {
-            line("The server removes WAL after the next checkpoint.");
+            out.println("The server removes WAL after the next checkpoint.");
         }
-        next(operation, loss).ifPresent(step -> line("Next: " + step));
-        out.flush();
+        next(operation, loss).ifPresent(step -> out.println("Next: " + step));
     }
 
     private Optional<String> next(SlotOperation operation, Loss loss) {
@@ -201,13 +185,5 @@ final class SlotReport {
                 loss.isNone()
                         ? "resume the connector."
                         : "run outboxctl slot recover to replay the skipped events. Until then, retention deletes nothing.");
-    }
-
-    void warn(String warning) {
-        line("warning: " + warning);
-    }
-
-    private void line(String text) {
-        out.println(text);
     }
 }

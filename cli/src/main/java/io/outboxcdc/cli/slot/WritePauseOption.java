@@ -1,18 +1,12 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.console.UsageError;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.time.Duration;
 
 /** The {@code --max-write-pause} option of the commands that replay through a slot. */
 final class WritePauseOption {
-    @Spec(Spec.Target.MIXEE)
-    private @Nullable CommandSpec command;
-
     @Option(
             names = "--max-write-pause",
             paramLabel = "DURATION",
@@ -23,7 +17,7 @@ final class WritePauseOption {
 
     Duration limit() {
         if (limit.compareTo(Duration.ofSeconds(1)) < 0 || limit.compareTo(Duration.ofHours(1)) > 0) {
-            throw UsageError.of(command, "--max-write-pause must be between 1s and 1h.");
+            throw new UsageError("--max-write-pause must be between 1s and 1h.");
         }
         return limit;
     }

@@ -7,7 +7,7 @@ import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.KafkaReader;
 import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.cli.arguments.ConnectArgument;
+import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.TimeoutArgument;
@@ -17,9 +17,7 @@ import io.outboxcdc.cli.console.Interruption;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -50,7 +48,7 @@ public final class StatusCommand implements Callable<Integer> {
     private DatabaseArgument database = new DatabaseArgument();
 
     @Mixin
-    private ConnectArgument connect = new ConnectArgument();
+    private ConnectorArgument connect = new ConnectorArgument();
 
     @Mixin
     private KafkaArguments kafka = new KafkaArguments();
@@ -60,12 +58,6 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Mixin
     private CommandOutput output = new CommandOutput();
-
-    @Option(
-            names = "--connector",
-            paramLabel = "NAME",
-            description = "Connector name" + ConnectArgument.DEFAULT_CONNECTOR)
-    private @Nullable String connector;
 
     @Option(
             names = "--slot",
@@ -90,9 +82,6 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--watch", description = "Print the status every few seconds until Ctrl-C.")
     private boolean watch;
 
-    @Spec
-    private CommandSpec command = CommandSpec.create();
-
     StatusCommand(Interruption interruption) {
         this.interruption = interruption;
     }
@@ -108,12 +97,12 @@ public final class StatusCommand implements Callable<Integer> {
         }
         Optional<ConnectTarget> cluster =
                 connect.isGiven() ? Optional.of(connect.target(Set.of(), client)) : Optional.empty();
-        progress("Observing " + address + " ...");
+        output.err().println("Observing " + address + " ...");
         try (StatusObserver observer = new StatusObserver(new StatusRequest(
                 address,
                 cluster,
                 client,
-                connect.connector(connector),
+                connect.name(),
                 Optional.ofNullable(slot),
                 Optional.ofNullable(table),
                 timeout.value()))) {
@@ -130,21 +119,16 @@ public final class StatusCommand implements Callable<Integer> {
         do {
             Duration limit = watch ? Duration.ZERO : Objects.requireNonNullElse(wait, observer.defaultWait());
             if (!watch && ++samples == SAMPLES_BEFORE_NOTICE) {
-                progress("Waiting up to " + Words.duration(limit) + " for the slot to advance ...");
+                output.err().println("Waiting up to " + Words.duration(limit) + " for the slot to advance ...");
             }
             Optional<StatusObserver.Status> status = observer.sample(limit);
             if (status.isPresent()) {
                 exitCode = StatusReport.print(output, status.get());
-                if (!watch || command.commandLine().getOut().checkError()) {
+                if (!watch || output.out().checkError()) {
                     break;
                 }
             }
         } while (!interruption.await(StatusObserver.INTERVAL));
         return exitCode;
-    }
-
-    private void progress(String line) {
-        command.commandLine().getErr().println(line);
-        command.commandLine().getErr().flush();
     }
 }

@@ -7,7 +7,6 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.PipelineArguments;
-import io.outboxcdc.cli.arguments.TimeOption;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
@@ -23,9 +22,7 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -70,7 +67,6 @@ public final class TailCommand implements Callable<Integer> {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            converter = TimeOption.class,
             description = "Start at this record time: 2026-11-30T12:00:00Z, or 1h for an hour ago.")
     private @Nullable Instant since;
 
@@ -87,9 +83,6 @@ public final class TailCommand implements Callable<Integer> {
             description = "Show payloads; binary ones as Base64.")
     private boolean payloads;
 
-    @Spec
-    private CommandSpec command = CommandSpec.create();
-
     TailCommand(Interruption interruption) {
         this.interruption = interruption;
     }
@@ -97,22 +90,20 @@ public final class TailCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (events < 1) {
-            throw UsageError.of(command, "--events is " + events + "; it must be at least 1.");
+            throw new UsageError("--events is " + events + "; it must be at least 1.");
         }
         if (fromBeginning && since != null) {
-            throw UsageError.of(command, "pass either --since or --from-beginning.");
+            throw new UsageError("pass either --since or --from-beginning.");
         }
         Properties client = kafka.client();
         Optional<Pipeline> connector = pipeline.readForAnyDatabase();
         Pipeline model = OutboxTables.of(connector).pipeline();
         EventTopics wanted = filter.narrow(topics.topics(connector), model);
         Optional<Instant> start = Optional.ofNullable(since == null && (fromBeginning || exit) ? Instant.EPOCH : since);
-        EventPrinter printer =
-                new EventPrinter(command.commandLine().getOut(), output.isJson(), payloads, start.isPresent());
+        EventPrinter printer = new EventPrinter(output.out(), output.isJson(), payloads, start.isPresent());
         try (TopicFollower follower = TopicFollower.matching(client, wanted::contains, start)) {
             interruption.endsInOrder();
-            command.commandLine()
-                    .getErr()
+            output.err()
                     .printf(
                             "Reading %s of %s at %s. Press Ctrl-C to stop.%n",
                             start.isPresent() ? "events" : "new events (--from-beginning: all)",
@@ -136,7 +127,7 @@ public final class TailCommand implements Callable<Integer> {
         while (left > 0
                 && !atEnd.getAsBoolean()
                 && !interruption.isRequested()
-                && !command.commandLine().getOut().checkError()) {
+                && !output.out().checkError()) {
             for (ConsumerRecord<byte[], byte[]> record : follower.poll(POLL)) {
                 ArrivedEvent event = ArrivedEvent.of(record, typeHeader, System.nanoTime());
                 if (left > 0 && isShown(event, wanted)) {

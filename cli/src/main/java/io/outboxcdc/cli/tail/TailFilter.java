@@ -6,10 +6,7 @@ import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.topic.ArrivedEvent;
 import io.outboxcdc.operations.topic.EventId;
 import io.outboxcdc.operations.topic.EventTopics;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -43,16 +40,12 @@ final class TailFilter {
     @Option(names = "--dead-letters", description = "Only dead letters.")
     private boolean deadLetters;
 
-    @Spec(Spec.Target.MIXEE)
-    private @Nullable CommandSpec command;
-
     EventTopics narrow(EventTopics topics, Pipeline pipeline) {
         if (aggregateTypes.isEmpty()) {
             return deadLetters ? topics.only(Set.of()) : topics;
         }
         if (deadLetters) {
-            throw UsageError.of(
-                    command, "--aggregate-type selects event topics and cannot be combined with --dead-letters.");
+            throw new UsageError("--aggregate-type selects event topics and cannot be combined with --dead-letters.");
         }
         Set<String> names = new TreeSet<>();
         for (Router router : pipeline.routers()) {

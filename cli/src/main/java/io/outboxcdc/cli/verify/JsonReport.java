@@ -1,7 +1,11 @@
 package io.outboxcdc.cli.verify;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.client.ledger.Finding;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.operations.verify.FindingSink;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -29,7 +34,9 @@ import java.util.UUID;
  */
 public final class JsonReport implements FindingSink, AutoCloseable {
 
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final ObjectMapper JSON = new ObjectMapper()
+            .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
+            .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE);
 
     private final FileChannel waiting;
     private final Map<String, Place> abandoned = new LinkedHashMap<>();
@@ -63,17 +70,14 @@ public final class JsonReport implements FindingSink, AutoCloseable {
 
     @Override
     public void take(Finding finding, String id, Optional<Place> place) {
+        ObjectNode json =
+                JSON.createObjectNode().put("kind", name(finding.kind())).put("id", id);
+        if (finding.times() > 1) {
+            json.put("times", finding.times());
+        }
+        place.ifPresent(at -> addPlace(json, at));
         try {
-            findings.writeStartObject();
-            findings.writeStringField("kind", name(finding.kind()));
-            findings.writeStringField("id", id);
-            if (finding.times() > 1) {
-                findings.writeNumberField("times", finding.times());
-            }
-            if (place.isPresent()) {
-                writePlace(findings, place.get());
-            }
-            findings.writeEndObject();
+            findings.writeTree(json);
         } catch (IOException e) {
             throw failure(e);
         }
@@ -88,17 +92,12 @@ public final class JsonReport implements FindingSink, AutoCloseable {
     public void write(Writer out, VerifyOptions options, VerifyResult result, boolean atLeastOnce) {
         try {
             findings.close();
-            JsonGenerator json = JSON.createGenerator(out).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+            JsonGenerator json = JSON.createGenerator(out);
             json.writeStartObject();
-            json.writeStringField("verdict", result.verdict(atLeastOnce).text());
-            writeScope(json, options, result);
-            writeCounts(json, result);
-            json.writeArrayFieldStart("notes");
-            for (String note : result.notes()) {
-                json.writeString(note);
+            for (Map.Entry<String, JsonNode> member :
+                    summary(options, result, atLeastOnce).properties()) {
+                json.writeObjectField(member.getKey(), member.getValue());
             }
-            json.writeEndArray();
-            writeAbandoned(json);
             json.writeFieldName("findings");
             json.writeRawValue("");
             json.flush();
@@ -122,61 +121,42 @@ public final class JsonReport implements FindingSink, AutoCloseable {
         }
     }
 
-    private void writeAbandoned(JsonGenerator json) throws IOException {
-        json.writeArrayFieldStart("abandoned");
-        for (Map.Entry<String, Place> event : abandoned.entrySet()) {
-            json.writeStartObject();
-            json.writeStringField("id", event.getKey());
-            writePlace(json, event.getValue());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-    }
-
-    private static void writePlace(JsonGenerator json, Place place) throws IOException {
-        json.writeStringField("topic", place.topic());
-        json.writeNumberField("partition", place.partition());
-        json.writeNumberField("offset", place.offset());
-    }
-
-    private static void writeScope(JsonGenerator json, VerifyOptions options, VerifyResult result) throws IOException {
+    private ObjectNode summary(VerifyOptions options, VerifyResult result, boolean atLeastOnce) {
         List<String> named = options.tables().named();
-        json.writeStringField("table", String.join(",", named.isEmpty() ? result.tables() : named));
-        strings(json, "tables", result.tables());
-        strings(json, "slots", options.slots());
-        json.writeStringField("slot_state", name(result.slots()));
-        json.writeStringField("since", options.since().map(Object::toString).orElse(null));
-        json.writeStringField("until", options.until().map(Object::toString).orElse(null));
-        json.writeStringField(
-                "read_since", options.readSince().map(Object::toString).orElse(null));
-        strings(json, "aggregate_types", options.aggregateTypes());
-        strings(json, "topics", result.topics().stream().sorted().toList());
-        json.writeStringField("isolation", options.readUncommitted() ? "read_uncommitted" : "read_committed");
-        json.writeStringField("order_by", result.order().text());
+        ObjectNode json = JSON.createObjectNode()
+                .put("verdict", result.verdict(atLeastOnce).text())
+                .put("table", String.join(",", named.isEmpty() ? result.tables() : named))
+                .putPOJO("tables", result.tables())
+                .putPOJO("slots", options.slots())
+                .put("slot_state", name(result.slots()))
+                .put("since", options.since().map(Object::toString).orElse(null))
+                .put("until", options.until().map(Object::toString).orElse(null))
+                .put("read_since", options.readSince().map(Object::toString).orElse(null))
+                .putPOJO("aggregate_types", options.aggregateTypes())
+                .putPOJO("topics", new TreeSet<>(result.topics()))
+                .put("isolation", options.readUncommitted() ? "read_uncommitted" : "read_committed")
+                .put("order_by", result.order().text());
+        addCounts(json.putObject("counts"), result);
+        ArrayNode events = json.putPOJO("notes", result.notes()).putArray("abandoned");
+        abandoned.forEach((id, place) -> addPlace(events.addObject().put("id", id), place));
+        return json;
     }
 
-    private static void writeCounts(JsonGenerator json, VerifyResult result) throws IOException {
-        json.writeObjectFieldStart("counts");
-        json.writeNumberField("rows", result.tally().committed());
-        json.writeNumberField("records", result.records());
+    private static void addPlace(ObjectNode json, Place place) {
+        json.put("topic", place.topic()).put("partition", place.partition()).put("offset", place.offset());
+    }
+
+    private static void addCounts(ObjectNode counts, VerifyResult result) {
+        counts.put("rows", result.tally().committed()).put("records", result.records());
         for (Kind kind : Kind.values()) {
-            json.writeNumberField(name(kind), result.tally().count(kind));
+            counts.put(name(kind), result.tally().count(kind));
         }
-        json.writeNumberField("held", result.held());
-        json.writeNumberField("sent_again", result.tally().sentAgain());
-        json.writeNumberField("order_not_judged", result.tally().withoutSequence());
-        json.writeNumberField("order_tied", result.tally().tied());
-        json.writeNumberField("aggregates_in_several_partitions", result.tally().spreadAggregates());
-        json.writeNumberField("records_without_id", result.recordsWithoutId());
-        json.writeEndObject();
-    }
-
-    private static void strings(JsonGenerator json, String field, Iterable<String> values) throws IOException {
-        json.writeArrayFieldStart(field);
-        for (String value : values) {
-            json.writeString(value);
-        }
-        json.writeEndArray();
+        counts.put("held", result.held())
+                .put("sent_again", result.tally().sentAgain())
+                .put("order_not_judged", result.tally().withoutSequence())
+                .put("order_tied", result.tally().tied())
+                .put("aggregates_in_several_partitions", result.tally().spreadAggregates())
+                .put("records_without_id", result.recordsWithoutId());
     }
 
     private static String name(Enum<?> constant) {
@@ -185,8 +165,7 @@ public final class JsonReport implements FindingSink, AutoCloseable {
 
     private JsonGenerator begin() throws IOException {
         waiting.position(0);
-        JsonGenerator json = JSON.createGenerator(Channels.newOutputStream(waiting))
-                .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+        JsonGenerator json = JSON.createGenerator(Channels.newOutputStream(waiting));
         json.writeStartArray();
         return json;
     }

@@ -12,10 +12,7 @@ import io.outboxcdc.operations.verify.VerifyOptions;
 import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,9 +28,6 @@ import java.util.function.Function;
 final class VerifyArguments {
 
     private static final Duration LONGEST_GRACE = Duration.ofDays(1);
-
-    @Spec(Spec.Target.MIXEE)
-    private @Nullable CommandSpec command;
 
     @Mixin
     private DatabaseArgument database = new DatabaseArgument();
@@ -101,17 +95,18 @@ final class VerifyArguments {
      * Converts the arguments to options.
      *
      * @param client properties of Kafka clients
-     * @throws ParameterException if an argument is invalid
+     * @throws UsageError if an argument is invalid
      */
     VerifyOptions options(Properties client) {
         Instant now = Instant.now();
         Optional<Instant> from = Optional.ofNullable(since).map(text -> time("--since", text, now));
         Optional<Instant> to = Optional.ofNullable(until).map(text -> time("--until", text, now));
         if (from.filter(now::isBefore).isPresent()) {
-            throw usage("--since is " + from.get() + ", which is in the future.");
+            throw new UsageError("--since is " + from.get() + ", which is in the future.");
         }
         if (from.isPresent() && to.isPresent() && !from.get().isBefore(to.get())) {
-            throw usage("--since is " + from.get() + " and --until is " + to.get() + "; --since must be earlier.");
+            throw new UsageError(
+                    "--since is " + from.get() + " and --until is " + to.get() + "; --since must be earlier.");
         }
         Optional<Instant> readSince = readSince(from);
         Optional<OrderSource> order =
@@ -147,7 +142,7 @@ final class VerifyArguments {
             return Optional.empty();
         }
         Duration span = value("--look-back", lookBack, Values::duration);
-        Instant begin = from.orElseThrow(() -> usage("--look-back requires --since."));
+        Instant begin = from.orElseThrow(() -> new UsageError("--look-back requires --since."));
         // A time before 1970 excludes nothing, and can be out of the server's range.
         return Optional.of(begin.minus(span)).filter(Instant.EPOCH::isBefore);
     }
@@ -155,7 +150,7 @@ final class VerifyArguments {
     private Duration grace() {
         Duration span = value("--grace", grace, Values::duration);
         if (span.compareTo(LONGEST_GRACE) > 0) {
-            throw usage("--grace is " + grace + "; the maximum is 1d.");
+            throw new UsageError("--grace is " + grace + "; the maximum is 1d.");
         }
         return span;
     }
@@ -163,7 +158,7 @@ final class VerifyArguments {
     private Path folder() {
         Path folder = tempFolder == null ? Path.of(System.getProperty("java.io.tmpdir")) : tempFolder;
         if (!Files.isDirectory(folder)) {
-            throw usage("--temp-folder is " + folder + ", which is not a directory.");
+            throw new UsageError("--temp-folder is " + folder + ", which is not a directory.");
         }
         return folder;
     }
@@ -176,11 +171,7 @@ final class VerifyArguments {
         try {
             return reading.apply(text);
         } catch (IllegalArgumentException e) {
-            throw usage(option + ": " + e.getMessage());
+            throw new UsageError(option + ": " + e.getMessage());
         }
-    }
-
-    private ParameterException usage(String message) {
-        return UsageError.of(command, message);
     }
 }

@@ -14,9 +14,7 @@ import io.outboxcdc.operations.verify.VerifyResult;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -71,21 +69,18 @@ public final class VerifyCommand implements Callable<Integer> {
             description = "Count duplicates without failing, and check the order of first deliveries.")
     private boolean atLeastOnce;
 
-    @Spec
-    private CommandSpec command = CommandSpec.create();
-
     @Override
     public Integer call() throws InterruptedException {
         if (output.isJson()) {
             if (json != null && !json.equals(STANDARD_OUTPUT)) {
-                throw UsageError.of(command, "pass either --output json or --json FILE.");
+                throw new UsageError("pass either --output json or --json FILE.");
             }
             json = STANDARD_OUTPUT;
         }
         truncateJsonFile();
         VerifyOptions options = arguments.options(kafka.client());
-        PrintWriter out = command.commandLine().getOut();
-        ProgressLog progress = new ProgressLog(command.commandLine().getErr());
+        PrintWriter out = output.out();
+        ProgressLog progress = new ProgressLog(output.err());
         VerifyReport report = new VerifyReport();
         try {
             if (json == null) {
@@ -110,7 +105,7 @@ public final class VerifyCommand implements Callable<Integer> {
             throws InterruptedException {
         return new Verification(options, progress, sink, full.isSet())
                 .run(options.tables().connector().isPresent() ? arguments.divergences() : List.of())
-                .mapNotes(CommandOutput.hints(command)::complete);
+                .mapNotes(output::complete);
     }
 
     /**
@@ -124,7 +119,7 @@ public final class VerifyCommand implements Callable<Integer> {
         Path file = Path.of(json).toAbsolutePath();
         Path folder = file.getParent();
         if (folder == null || !Files.isDirectory(folder) || Files.isDirectory(file)) {
-            throw UsageError.of(command, "--json is " + json + "; name a file in a folder that exists.");
+            throw new UsageError("--json is " + json + "; name a file in a folder that exists.");
         }
         try {
             if (Files.isRegularFile(file)) {
@@ -137,8 +132,8 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private void writeJson(JsonReport report, VerifyOptions options, VerifyResult result) {
         if (json == null || json.equals(STANDARD_OUTPUT)) {
-            report.write(command.commandLine().getOut(), options, result, atLeastOnce);
-            if (command.commandLine().getOut().checkError()) {
+            report.write(output.out(), options, result, atLeastOnce);
+            if (output.out().checkError()) {
                 throw new CommandFailure(
                         "--json: the standard output cannot be written. Check the pipe, or write to a file.");
             }

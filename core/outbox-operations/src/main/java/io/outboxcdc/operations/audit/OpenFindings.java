@@ -1,5 +1,7 @@
 package io.outboxcdc.operations.audit;
 
+import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.AuditFindingsTable;
 import io.outboxcdc.admin.internal.read.AuditReading;
@@ -19,9 +21,12 @@ import static io.outboxcdc.admin.internal.read.AuditFindingsTable.OPEN;
 public final class OpenFindings {
 
     /** Events with the same state, reason and aggregate type. The times are those of their creation, or empty if unknown. */
-    public record Group(String state, String reason, String aggregateType, long events, String from, String until) {}
+    @JsonNaming(SnakeCaseStrategy.class)
+    public record Group(
+            String state, String reason, String aggregateType, long events, String createdFrom, String createdUntil) {}
 
-    public record Event(String id, String state, String aggregateType, String created) {}
+    @JsonNaming(SnakeCaseStrategy.class)
+    public record Event(String id, String state, String aggregateType, String createdAt) {}
 
     private static final String TIME =
             "coalesce(to_char(%s AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"'), '')";

@@ -98,7 +98,7 @@ final class BenchPipelineCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         json.check(command);
         if (workFolder != null && workFolder.toString().isEmpty()) {
-            throw UsageError.of(command, "--work-folder is empty; specify a new or empty directory.");
+            throw new UsageError("--work-folder is empty; specify a new or empty directory.");
         }
         Plan plan = plan();
         StackOptions stack = StackOptions.of(Invocation.home());
@@ -124,8 +124,7 @@ final class BenchPipelineCommand implements Callable<Integer> {
                 .withMaxRounds(maxRounds)
                 .withOtherRounds(checked("--other-rounds", Objects.requireNonNullElse(otherRounds, count)));
         if (!plan.measuresAnything()) {
-            throw UsageError.of(
-                    command,
+            throw new UsageError(
                     "--contender " + publishers + " takes no part in --scenario " + selected + "; omit one option.");
         }
         return plan.withLengths(
@@ -139,7 +138,7 @@ final class BenchPipelineCommand implements Callable<Integer> {
 
     private int checked(String option, int count, int min, int max) {
         if (count < min || count > max) {
-            throw UsageError.of(command, option + " is " + count + "; use " + min + " to " + max + ".");
+            throw new UsageError(option + " is " + count + "; use " + min + " to " + max + ".");
         }
         return count;
     }

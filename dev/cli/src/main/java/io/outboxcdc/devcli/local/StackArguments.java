@@ -8,7 +8,6 @@ import io.outboxcdc.stack.StackOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
@@ -86,7 +85,7 @@ public final class StackArguments {
     /**
      * The stack that these options ask for.
      *
-     * @throws ParameterException when options contradict each other or a value cannot be used
+     * @throws UsageError when options contradict each other or a value cannot be used
      */
     public StackOptions stackOptions(Path home) {
         if (jdbcUrl != null && postgresPort != null) {
@@ -154,7 +153,7 @@ public final class StackArguments {
     /**
      * The database of a pipeline that runs already, for which nothing is started.
      *
-     * @throws ParameterException when it is missing, or another option asks for a start
+     * @throws UsageError when it is missing, or another option asks for a start
      */
     public PostgresAddress databaseOfRunningPipeline() {
         if (jdbcUrl == null) {
@@ -177,7 +176,7 @@ public final class StackArguments {
         return value;
     }
 
-    private ParameterException usage(String message) {
-        return UsageError.of(command, message);
+    private UsageError usage(String message) {
+        return new UsageError(message);
     }
 }
